@@ -17,7 +17,8 @@ final class OperationFrames {
             method.encodeRequest(operation),
             false,
             false,
-            new OperationsCodec.Fence("", 0)));
+            new OperationsCodec.Fence("", 0),
+            0));
   }
 
   /// Calls the handler of a server directly.

@@ -377,7 +377,8 @@ class ClusterTest {
                             garbage,
                             false,
                             false,
-                            new OperationsCodec.Fence("", 0))));
+                            new OperationsCodec.Fence("", 0),
+                            0)));
 
     assertThat(send.apply("").join().toUtf8()).contains("Permission denied");
     assertThatThrownBy(send.apply(ROOT)::join).hasMessageContaining("malformed request");
@@ -482,7 +483,8 @@ class ClusterTest {
                   CatalogCalls.VIEW.encodeRequest(VIEW),
                   false,
                   false,
-                  new OperationsCodec.Fence("", 0));
+                  new OperationsCodec.Fence("", 0),
+                  0);
           var call =
               (RunningCall)
                   methods

@@ -41,7 +41,7 @@ record PreparedQueryExecutor(Gateway gateway, CallerId caller, String node, Stri
   @Override
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     // The operation resolves the token itself, because a query may have its own.
-    Envelope anybody = Envelope.of(token, caller, Runnable::run).ignoringToken(true);
+    Envelope anybody = Envelope.of(token, caller, Runnable::run).ignoringToken(true).havingSeen(0);
     return gateway
         .execute(anybody, new QueryOperations.Execute(nameOrId, options(asker)), QueryOptions.STALE)
         .<QueryExecutor>thenApply(found -> (_, _, _) -> found)

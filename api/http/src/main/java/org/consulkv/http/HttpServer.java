@@ -157,6 +157,7 @@ public final class HttpServer implements AutoCloseable {
             config.http().maxHeaderBytes(),
             listener::loop,
             new ReadYourWrites(agent.server(), agent.router().timers()),
+            agent.cluster().seenStates(),
             MemoryPlan.PROCESS.openRequests(),
             new AccessLog(agent.cluster().requestLog()))
         .addTo(

@@ -54,8 +54,8 @@ class DegradedFollowerTest {
   void passesOnlyCurrentReadsToTheLeaderIfItIsHealthyButBehind() throws IOException {
     agents.log.fallBehind();
 
-    assertThat(get("/v1/kv/a?raw").text()).isEqualTo("v");
     assertThat(get("/v1/kv/a?stale").status()).isEqualTo(404);
+    assertThat(get("/v1/kv/a?raw").text()).isEqualTo("v");
   }
 
   @Test

@@ -1,7 +1,10 @@
 package org.consulkv.http;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.http.listener.RawClient;
@@ -9,6 +12,7 @@ import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Router.Leadership;
@@ -30,6 +34,7 @@ final class ForwardingCluster implements AutoCloseable {
   final DirectLog<Outcome> log = new DirectLog<>(new Store());
 
   final Server following;
+  private final Map<String, RpcMethods> methods = new HashMap<>();
   private final HttpServer follower;
   private final HttpServer client;
 
@@ -65,12 +70,18 @@ final class ForwardingCluster implements AutoCloseable {
     Router router = network.router("dc1", leadership, timers);
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
+    methods.put(name, agent.rpc());
     server.ifPresent(it -> it.tokens().connect(RemoteTokens.forDegradedServer(agent.cluster())));
     try {
       return HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of());
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /// Lets other agents call the follower too.
+  void announceFollower() {
+    network.add("follower", "dc1", Objects.requireNonNull(methods.get("follower")));
   }
 
   /// A client of the follower's API.

@@ -10,6 +10,7 @@ import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -38,6 +39,7 @@ import org.consulkv.routing.router.RpcRateLimiter;
 final class TestNetwork implements ServerDirectory, RpcClient {
   private final List<ServerInfo> known = new CopyOnWriteArrayList<>();
   private final Map<InetSocketAddress, RpcMethods> services = new ConcurrentHashMap<>();
+  private final Map<String, RpcMethods> disconnected = new ConcurrentHashMap<>();
   private final Set<String> calls = ConcurrentHashMap.newKeySet();
   private final Queue<CompletableFuture<Bytes>> open = new ConcurrentLinkedQueue<>();
   private volatile Duration timeout = Duration.ZERO;
@@ -56,7 +58,11 @@ final class TestNetwork implements ServerDirectory, RpcClient {
 
   /// Makes new calls to a server fail. Calls that wait for it do not notice.
   void disconnect(String name) {
-    services.remove(address(name));
+    disconnected.computeIfAbsent(name, _ -> services.remove(address(name)));
+  }
+
+  void reconnect(String name) {
+    services.put(address(name), Objects.requireNonNull(disconnected.remove(name)));
   }
 
   /// Fails the calls that wait, as lost connections would.

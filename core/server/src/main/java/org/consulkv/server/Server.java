@@ -93,6 +93,7 @@ public final class Server implements AutoCloseable {
   private final CommandProposer writes;
   private final BlockingQueries blockingQueries;
   private final PeriodicTask eviction;
+  private final PeriodicTask leaderCheck;
   private final CallerLoad load;
   private final PeriodicTask loadSampling;
   private final Clock clock;
@@ -146,6 +147,7 @@ public final class Server implements AutoCloseable {
             config.limits().parked(),
             MemoryPlan.PROCESS.openRequests());
     eviction = BlockingQueryEviction.start(log.health(), reads, blockingQueries, timers);
+    leaderCheck = BlockingQueryEviction.startLeaderCheck(reads, blockingQueries, timers);
     load = new CallerLoad(clock);
     loadSampling = PeriodicTask.every("caller_load", timers, CallerLoad.INTERVAL, load::sample);
     loadSampling.startAfter(CallerLoad.INTERVAL);
@@ -533,6 +535,7 @@ public final class Server implements AutoCloseable {
   @Override
   public void close() {
     eviction.close();
+    leaderCheck.close();
     loadSampling.close();
     capability(CoordinateBatcher.class).close();
     capability(AclResolver.class).disconnect();

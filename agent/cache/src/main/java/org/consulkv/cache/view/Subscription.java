@@ -5,12 +5,10 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import org.consulkv.base.time.Durations;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.CallOptions;
@@ -156,7 +154,7 @@ final class Subscription<E> {
         new TokenBucket(context.fetches().fetchRate(), context.fetches().fetchBurst(), readNanos);
     stale = sharedCall(false);
     linearizable = sharedCall(true);
-    loop = new PeriodicTask("view_subscription", context.timers(), this::backoff, _ -> round());
+    loop = new PeriodicTask("view_subscription", context.timers(), context::backoff, _ -> round());
     // Without a pause, the next poll does not wait for a tick of the timers.
     loop.on(Runnable::run).startAfter(PeriodicTask.UNTIL_WOKEN);
   }
@@ -164,14 +162,6 @@ final class Subscription<E> {
   private SharedCall sharedCall(boolean byLeader) {
     return new SharedCall(
         () -> call(new Call(byLeader, false, Duration.ZERO)), context.workers(), context.clock());
-  }
-
-  /// Spreads the retries after an outage over a time that grows with the number of agents.
-  private Duration backoff(int failures) {
-    Duration max = Duration.ofMillis(Math.clamp(10L * context.agents().getAsInt(), 2_000, 30_000));
-    return Backoff.doubling(Durations.divide(max, 8), max)
-        .jittered(context.random())
-        .pause(failures);
   }
 
   Views.Key key() {
@@ -185,6 +175,19 @@ final class Subscription<E> {
   /// Whether servers can report changes. Otherwise the view is fetched on demand.
   boolean canFollow() {
     return !(subject instanceof Action<?>);
+  }
+
+  /// Whether a server of this datacenter may wait for others before it answers.
+  boolean mayFailOver() {
+    return key.datacenter().isEmpty()
+        && subject instanceof Action<?> action
+        && action.mayFailOver();
+  }
+
+  /// Whether the agent has seen a state with this index, and the view is from an earlier one.
+  boolean isBehind(long index) {
+    return known.stateIndex() < index
+        && index <= context.cluster().seenStates().of(key.datacenter()).index();
   }
 
   /// The copy with its present age; null if there is none that may be used without a server.
@@ -265,7 +268,7 @@ final class Subscription<E> {
 
   /// Whether the running call for stale readers has already taken longer than a reader's timeout.
   boolean hangs(Duration timeout) {
-    return stale.exceeds(timeout);
+    return !mayFailOver() && stale.exceeds(timeout);
   }
 
   boolean isClosed() {
@@ -334,7 +337,7 @@ final class Subscription<E> {
     loop.wake();
   }
 
-  private synchronized boolean isFollowed() {
+  synchronized boolean isFollowed() {
     return waiters > 0 || (now() - followedUntilNanos < 0 && unreadPolls < MAX_UNREAD_POLLS);
   }
 

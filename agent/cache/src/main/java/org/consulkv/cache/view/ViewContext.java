@@ -1,13 +1,16 @@
 package org.consulkv.cache.view;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import org.consulkv.base.time.Durations;
 import org.consulkv.config.api.CacheConfig;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -29,6 +32,12 @@ public record ViewContext(
     LongSupplier limitBytes,
     CacheConfig fetches,
     Function<CounterMetric, Metrics.Counter> counters) {
+
+  /// Spreads the retries after an outage over a time that grows with the number of agents.
+  Duration backoff(int failures) {
+    Duration max = Duration.ofMillis(Math.clamp(10L * agents.getAsInt(), 2_000, 30_000));
+    return Backoff.doubling(Durations.divide(max, 8), max).jittered(random).pause(failures);
+  }
 
   void count(CounterMetric metric, long amount) {
     counters.apply(metric).add(amount);

@@ -4,6 +4,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -193,6 +194,10 @@ public final class ViewReads {
     private final long startNanos = views.context().clock().nanos();
     private boolean blocks;
     private boolean ended;
+
+    /// That of the last fetch.
+    private @Nullable Subscription<E> source;
+
     private ParkedQuery query = ParkedQuery.ANSWERED;
 
     /// Undoes what the present wait has registered.
@@ -225,6 +230,7 @@ public final class ViewReads {
       try {
         Subscription<E> subscription =
             views.subscription(read.subject().orElseThrow(), datacenter, token);
+        source = subscription;
         if (isFirst) {
           subscription.countRead(demand);
         }
@@ -428,9 +434,19 @@ public final class ViewReads {
           repeat(); // finds out how old the view is, and whether the reader accepts that
         } else if (subscription != null && !blocks && subscription.state().isEmpty()) {
           repeat(); // the wait is over, and the index of what is missing grows without a signal
+        } else if (goesBack(result.index())) {
+          blocks = false;
+          fail(NoViewException.refused("the reader has seen a later state"));
         } else if (end()) {
           receiver.answer(subscription == null ? found.with(result) : live(result));
         }
+      }
+
+      /// Whether a blocking query would get an older result than a server has sent for it before.
+      private boolean goesBack(long index) {
+        return options.blocks()
+            && index < options.index()
+            && Objects.requireNonNull(source).isBehind(options.index());
       }
 
       private long seenIndex() {

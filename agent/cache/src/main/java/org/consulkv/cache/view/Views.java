@@ -95,6 +95,7 @@ public final class Views implements AutoCloseable {
   private final ViewMemory memory;
   private final OutageLog outages;
   private final PeriodicTask expiry;
+  private final ServerProbe probe;
   private final BoundedCache<String, Bytes> tokenHashes =
       new BoundedCache<>(() -> Long.MAX_VALUE, MAX_TOKEN_HASHES);
   private final Set<Bytes> rechecking = ConcurrentHashMap.newKeySet();
@@ -123,6 +124,9 @@ public final class Views implements AutoCloseable {
     outages = new OutageLog(context.counters().apply(CounterMetric.LAST_KNOWN_ANSWERS));
     context.cluster().add(ViewEncoding.OPERATIONS);
     context.cluster().observe(this::replied);
+    probe =
+        new ServerProbe(
+            context, () -> subscriptions.values().stream().anyMatch(Subscription::isFollowed));
     expiry = PeriodicTask.every("view_expiry", context.timers(), EXPIRY_INTERVAL, this::expire);
     expiry.startAfter(EXPIRY_INTERVAL);
   }
@@ -309,13 +313,15 @@ public final class Views implements AutoCloseable {
     CompletableFuture<ViewAnswer<View<E>>> updated =
         updated(subscription, demand, copy != null && subscription.canFollow());
     // A prepared query may need long for a failover, which a forwarded request would only repeat.
-    return (copy == null && !subscription.canFollow() ? updated : within(demand.timeout(), updated))
-        .exceptionally(failure -> {
-          if (AsyncErrors.cause(failure) instanceof NoViewException missing && missing.isOutage()) {
-            return lastKnown(subscription, demand).orElseThrow(() -> missing);
-          }
-          throw new CompletionException(AsyncErrors.cause(failure));
-        });
+    if (copy != null || subscription.canFollow()) {
+      after(demand.timeout(), updated, () -> timedOut(subscription, demand, updated));
+    }
+    return updated.exceptionally(failure -> {
+      if (AsyncErrors.cause(failure) instanceof NoViewException missing && missing.isOutage()) {
+        return lastKnown(subscription, demand).orElseThrow(() -> missing);
+      }
+      throw new CompletionException(AsyncErrors.cause(failure));
+    });
   }
 
   /// Returns the cached view if it is recent enough for the reader, or null if a call is needed.
@@ -330,7 +336,9 @@ public final class Views implements AutoCloseable {
     }
     long nowNanos = context.clock().nanos();
     Duration age = copy.age(nowNanos);
+    // Nothing would report that a missing object was created.
     if (!policy.acceptsFetched(demand, age)
+        || copy.view().isEmpty()
         || copy.hasExpired(nowNanos)
         || !context.cluster().router().serversInReach()) {
       return null;
@@ -385,17 +393,32 @@ public final class Views implements AutoCloseable {
     return subscription.key().datacenter().isEmpty() ? (View<E>) overlay.apply(view) : view;
   }
 
-  private <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> answer) {
+  /// Runs a step after a time, unless the answer has arrived.
+  private void after(Duration limit, CompletableFuture<?> answer, Runnable step) {
     if (!answer.isDone()) {
-      Timers.Scheduled timeout =
-          context
-              .timers()
-              .after(
-                  limit,
-                  () -> answer.completeExceptionally(NoViewException.outage("no answer in time")));
+      Timers.Scheduled timeout = context.timers().after(limit, step);
       AsyncErrors.whenDone(answer, (_, _) -> timeout.cancel());
     }
-    return answer;
+  }
+
+  /// Ends the wait of a reader. That of a prepared query continues if a server answers other calls:
+  /// the delay is then that of another datacenter, and the stale view may list dead instances.
+  private void timedOut(Subscription<?> subscription, Demand demand, CompletableFuture<?> answer) {
+    Runnable giveUp =
+        () -> answer.completeExceptionally(NoViewException.outage("no answer in time"));
+    if (!subscription.mayFailOver()) {
+      giveUp.run();
+      return;
+    }
+    CompletableFuture<Boolean> isAnswered = probe.isAnswered();
+    after(demand.timeout(), isAnswered, giveUp);
+    AsyncErrors.whenDone(
+        isAnswered,
+        (answered, _) -> {
+          if (!Boolean.TRUE.equals(answered)) {
+            giveUp.run();
+          }
+        });
   }
 
   /// @throws ApiException if the token no longer permits it
@@ -474,6 +497,7 @@ public final class Views implements AutoCloseable {
   public void close() {
     closed = true;
     expiry.close();
+    probe.close();
     subscriptions.values().forEach(Subscription::close);
   }
 }

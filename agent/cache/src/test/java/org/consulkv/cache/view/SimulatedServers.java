@@ -38,6 +38,7 @@ import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.query.QueryFailover;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.RpcRateLimiter;
@@ -70,6 +71,9 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
   /// The time after which a connection without heartbeats is closed.
   static final Duration HEARTBEATS = Duration.ofSeconds(3);
 
+  /// The server of every other datacenter. It never answers.
+  private static final InetSocketAddress FAR = InetSocketAddress.createUnresolved("far", 8300);
+
   public final VirtualTime time = new VirtualTime();
   final Executor executor = task -> time.after(Duration.ZERO, task);
   public final List<Member> members = new ArrayList<>();
@@ -85,6 +89,9 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
 
   long calls;
   long answeredBytes;
+
+  /// The number of the member that the agent has called last.
+  int lastCalled;
 
   /// The settings of the next agent.
   CacheConfig fetches = CacheConfig.DEFAULT;
@@ -108,7 +115,9 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
     var _ = committed.apply(List.of(log.getLast()));
     states.add(committed.snapshot());
     int length = log.size();
-    members.forEach(member -> time.after(delay.get(), () -> member.applyUpTo(length)));
+    members.stream()
+        .filter(member -> !member.lags)
+        .forEach(member -> time.after(delay.get(), () -> member.applyUpTo(length)));
   }
 
   /// Restores a snapshot of this earlier state.
@@ -123,6 +132,15 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
     commit(new RestoreCommand.Begin(upload));
     commit(new RestoreCommand.Chunk(upload, 0, Bytes.owning(image.toByteArray())));
     commit(new RestoreCommand.Commit(upload, 1));
+  }
+
+  /// A call of a prepared query to a datacenter that does not answer.
+  private <T> CompletableFuture<T> timingOut() {
+    var call = new CompletableFuture<T>();
+    time.after(
+        Duration.ofSeconds(4),
+        () -> call.completeExceptionally(new RpcException(Reason.LOST, "timed out")));
+    return call;
   }
 
   int openCalls() {
@@ -152,6 +170,9 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
   /// A server.
   public final class Member {
     boolean isReachable = true;
+
+    /// Whether it applies commands only for a read barrier.
+    boolean lags;
 
     private final String name;
     private final Set<CompletableFuture<Bytes>> open =
@@ -186,15 +207,17 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
       methods = new RpcMethods();
       server.failOverTo(
           new RemoteDatacenters(
-              () -> CompletableFuture.completedFuture(List.of("dc1")),
-              (_, _, _) -> new CompletableFuture<>()));
+              () -> CompletableFuture.completedFuture(List.of("dc1", "dc2")),
+              (_, _, _) -> timingOut()));
       new Cluster(
               router(time, new SeededRandomSource(1)),
               Optional.of(server),
               methods,
               _ -> executor,
               RequestLog.NO_WARNINGS)
-          .add(ViewEncoding.OPERATIONS);
+          .add(
+              Stream.concat(ViewEncoding.OPERATIONS.stream(), QueryFailover.OPERATIONS.stream())
+                  .toList());
     }
 
     /// Lets the state diverge until the next restart.
@@ -396,8 +419,12 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
                 timeout,
                 () -> call.completeExceptionally(new RpcException(Reason.LOST, "timed out")));
     AsyncErrors.whenDone(call, (_, _) -> expiry.cancel());
+    if (to.equals(FAR)) {
+      return call;
+    }
     onTestThread(() -> {
       calls++;
+      lastCalled = to.getPort();
       members.get(to.getPort()).send(method, request, call);
     });
     return call;
@@ -421,7 +448,11 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
 
   @Override
   public List<ServerInfo> servers(String datacenter) {
-    return servers();
+    return datacenter.equals("dc1")
+        ? servers()
+        : List.of(
+            new ServerInfo(
+                "far", "far", datacenter, FAR, true, true, 0, false, "1", new TreeMap<>()));
   }
 
   @Override

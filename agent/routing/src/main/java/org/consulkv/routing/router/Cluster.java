@@ -17,6 +17,7 @@ import org.consulkv.routing.router.OperationsCodec.Fence;
 import org.consulkv.routing.router.OperationsCodec.OperationCall;
 import org.consulkv.routing.router.OperationsCodec.OperationReply;
 import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.routing.router.SeenStates.SeenState;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.engine.error.ApiException;
@@ -60,6 +61,7 @@ public final class Cluster {
 
   private final Router router;
   private final RequestLog requestLog;
+  private final SeenStates seen;
   private final Function<RpcPeer, Executor> workers;
 
   /// Null on a client agent.
@@ -93,10 +95,8 @@ public final class Cluster {
     this.requestLog = requestLog;
     this.router = router;
     this.workers = workers;
-    handler =
-        server
-            .map(it -> new OperationHandler(it, methods, router.timers(), workers, requestLog))
-            .orElse(null);
+    seen = new SeenStates(router.datacenter(), server);
+    handler = server.map(it -> new OperationHandler(it, methods, workers, requestLog)).orElse(null);
   }
 
   /// Lets this agent send these operations. A server also runs them for other agents.
@@ -119,6 +119,10 @@ public final class Cluster {
   /// The log of requests that all front ends of this agent share.
   public RequestLog requestLog() {
     return requestLog;
+  }
+
+  public SeenStates seenStates() {
+    return seen;
   }
 
   public Router router() {
@@ -222,7 +226,7 @@ public final class Cluster {
             declared,
             operation,
             isRemote(options) ? options : options.in(""),
-            new Origin(RpcPeer.SELF, false, isServer, fence, result));
+            new Origin(RpcPeer.SELF, false, isServer, fence, 0, result));
     if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
       return toServer(call);
     }
@@ -277,20 +281,24 @@ public final class Cluster {
     if (call.origin().isForwarded()) {
       throw new ApiException(ErrorKind.NO_LEADER, "not the leader");
     }
+    if (!call.origin().isSelf() && seen.isLeaderless()) { // the caller may reach a leader
+      throw new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
+    }
     return call.origin()
         .cancels(router.toLeader(encode(call, call.options(), true)))
-        .thenCompose(
-            answer -> answer.map(bytes -> decode(call.declared(), bytes)).orElseGet(local));
+        .thenCompose(answer -> answer.map(bytes -> decode(call, bytes)).orElseGet(local));
   }
 
   private <O extends Operation> RoutedCall encode(
       Call<O, ?> call, CallOptions options, boolean isForwarded) {
     RemoteOperation<O, ?> declared = call.declared();
     Bytes operation = declared.method().encodeRequest(call.operation());
+    Origin origin = call.origin();
+    long seenIndex = Math.max(origin.seenIndex(), seen.of(call.options().datacenter()).index());
     Bytes request =
         OperationHandler.FRAME.encodeRequest(
             new OperationCall(
-                options, operation, isForwarded, call.origin().isServer(), call.origin().fence()));
+                options, operation, isForwarded, origin.isServer(), origin.fence(), seenIndex));
     if (request.length() > declared.maxRequestBytes) {
       throw new ApiException(
           ErrorKind.TOO_LARGE, "the request is too large for an RPC to a server");
@@ -302,28 +310,43 @@ public final class Cluster {
             && !options.query().blocks();
     var routed =
         new RoutedCall(
-            declared.method().name(),
-            request,
-            isQuery || declared.has(Trait.IDEMPOTENT),
-            declared.timeout.plusNanos(options.query().waitNanos()),
-            router.nanos(),
-            _ -> isPrompt);
+                declared.method().name(),
+                request,
+                isQuery || declared.has(Trait.IDEMPOTENT),
+                declared.timeout.plusNanos(options.query().waitNanos()),
+                router.nanos(),
+                _ -> isPrompt)
+            .indirect(isRemote(options) || call.operation().mayFailOver());
+    if (isQuery) {
+      // The server that calls another datacenter chooses among the servers there.
+      boolean choosesServer = !isRemote(options);
+      routed =
+          routed.asQuery(
+              new RoutedCall.Query(
+                  options.query().blocks(),
+                  () -> request,
+                  answer -> choosesServer && isLeaderless(answer)));
+    }
     return options.holds() ? routed : routed.withoutWaiting();
+  }
+
+  private static boolean isLeaderless(Bytes answer) {
+    return OperationHandler.FRAME.decodeResponse(answer).provenance().contact().isLeaderless();
   }
 
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> received(
       Call<?, R> call, CompletableFuture<Bytes> answer) {
-    return call.origin().cancels(answer).thenCompose(bytes -> decode(call.declared(), bytes));
+    return call.origin().cancels(answer).thenCompose(bytes -> decode(call, bytes));
   }
 
   /// A long reply counts as input until its callbacks have run, because the replies to many calls
   /// can arrive faster than they are decoded.
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> decode(
-      RemoteOperation<?, R> declared, Bytes answer) {
+      Call<?, R> call, Bytes answer) {
     Executor worker = workers.apply(RpcPeer.SELF);
     if (answer.length() <= MemoryBudget.SMALL_BYTES) {
-      Reply<R> reply = reply(declared, answer);
-      return declared.isShort.test(reply.value())
+      Reply<R> reply = reply(call, answer);
+      return call.declared().isShort.test(reply.value())
           ? CompletableFuture.completedFuture(reply)
           : CompletableFuture.supplyAsync(() -> reply, worker);
     }
@@ -334,7 +357,7 @@ public final class Cluster {
     var decoded = new CompletableFuture<Reply<R>>();
     worker.execute(() -> {
       try {
-        var _ = decoded.completeAsync(() -> reply(declared, answer), Runnable::run);
+        var _ = decoded.completeAsync(() -> reply(call, answer), Runnable::run);
       } finally {
         memory.end();
       }
@@ -342,8 +365,7 @@ public final class Cluster {
     return decoded;
   }
 
-  private <R extends @Nullable Object> Reply<R> reply(
-      RemoteOperation<?, R> declared, Bytes answer) {
+  private <R extends @Nullable Object> Reply<R> reply(Call<?, R> call, Bytes answer) {
     OperationReply reply = OperationHandler.FRAME.decodeResponse(answer);
     if (handler == null) {
       router.leaderReported(server -> server.id().equals(reply.leader()));
@@ -351,8 +373,17 @@ public final class Cluster {
     if (reply.failure().isPresent()) {
       throw RemoteFailure.toException(reply.failure().get(), reply.provenance());
     }
+    if (call.operation().isQuery()) {
+      Provenance from = reply.provenance();
+      seen.add(
+          new SeenState(
+              call.options().datacenter(),
+              from.cluster(),
+              from.stateIndex(),
+              from.contact().isLeaderless()));
+    }
     return new Reply<>(
-        declared.method().decodeResponse(reply.result()),
+        call.declared().method().decodeResponse(reply.result()),
         reply.index(),
         reply.filtered(),
         reply.provenance(),

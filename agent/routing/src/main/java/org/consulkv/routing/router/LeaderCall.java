@@ -10,7 +10,7 @@ import org.consulkv.server.engine.error.LogErrors;
 /// A call to the leader, which is retried while there is none.
 final class LeaderCall extends RetryingCall<Optional<Bytes>> {
   LeaderCall(Router router, RoutedCall routedCall) {
-    super(router, routedCall);
+    super(router, routedCall, router.waitingPlaces(""));
   }
 
   @Override
@@ -25,10 +25,7 @@ final class LeaderCall extends RetryingCall<Optional<Bytes>> {
       retryOrFail(LogErrors.NO_LEADER, ErrorKind.NO_LEADER, null);
       return;
     }
-    send(
-        router
-            .rpc()
-            .call(leader.get(), routedCall.method(), routedCall.request(), routedCall.maxWait()));
+    send(router.rpc().call(leader.get(), routedCall.method(), nextRequest(), routedCall.maxWait()));
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,9 +14,6 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.RequestTrace;
-import org.consulkv.ports.Timers;
-import org.consulkv.ports.loop.Backoff;
-import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcException;
@@ -71,40 +67,27 @@ public final class OperationHandler {
   /// The number of `OperationReply.result`.
   private static final int RESULT_FIELD = 1;
 
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final long MAX_WAIT_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Server server;
   private final RpcMethods methods;
   private final RequestLog requestLog;
   private final Function<RpcPeer, Executor> workers;
-  private final Set<CompletableFuture<?>> needingLeader = ConcurrentHashMap.newKeySet();
-  private final PeriodicTask leaderCheck;
 
   /// The waiting calls of other agents that are no views. Every agent has some, so ending them lets
   /// it learn of a purge at once.
   private final Set<ParkedQuery> standing = ConcurrentHashMap.newKeySet();
 
-  /// Whether another check is due. Without waiting calls, there is none.
-  private final AtomicBoolean isChecking = new AtomicBoolean();
-
   OperationHandler(
       Server server,
       RpcMethods methods,
-      Timers timers,
       Function<RpcPeer, Executor> workers,
       RequestLog requestLog) {
     this.requestLog = requestLog;
     this.server = server;
     this.methods = methods;
     this.workers = workers;
-    leaderCheck =
-        new PeriodicTask(
-            "call_leader_check",
-            timers,
-            Backoff.fixed(CHECK_INTERVAL),
-            _ -> CompletableFuture.completedFuture(checkLeader()));
-    leaderCheck.startAfter(PeriodicTask.UNTIL_WOKEN);
+
     server.onPurge(
         () -> workers.apply(RpcPeer.SELF).execute(() -> standing.forEach(ParkedQuery::expire)));
   }
@@ -136,7 +119,9 @@ public final class OperationHandler {
       throw new RpcException(RpcException.Reason.REFUSED, "the call cannot leave its datacenter");
     }
     var running = new RunningCall();
-    var origin = new Origin(peer, frame.forwarded(), frame.asServer(), frame.fence(), running);
+    var origin =
+        new Origin(
+            peer, frame.forwarded(), frame.asServer(), frame.fence(), frame.seenIndex(), running);
     CallAllowance allowance = CallAllowance.current();
     Supplier<CompletableFuture<Bytes>> start =
         () -> {
@@ -248,6 +233,9 @@ public final class OperationHandler {
           .capability(LeaderFences.class)
           .admit(fence.node(), fence.value(), () -> new Execution<>(call).start(trail));
     }
+    if (server.replica().contact().isLeaderless()) { // the caller may reach a leader
+      return CompletableFuture.failedFuture(noLeader());
+    }
     // Otherwise a burst of new tokens would use up the running calls of the agent's connection.
     call.origin().beginWait(false);
     // Any failure lets the caller try another server, before it applies its down policy.
@@ -272,17 +260,6 @@ public final class OperationHandler {
                     && !server.tokens().isValid(token)
                 ? new RemoteFailure.Revoked(arrival)
                 : failure));
-  }
-
-  /// A server that is cut off would never see another change, so its waiting callers must move on.
-  private Duration checkLeader() {
-    isChecking.set(false);
-    if (server.replica().contact().isLeaderless()) {
-      needingLeader.forEach(call -> call.completeExceptionally(noLeader()));
-    }
-    return needingLeader.iterator().hasNext() && !isChecking.getAndSet(true)
-        ? CHECK_INTERVAL
-        : PeriodicTask.UNTIL_WOKEN;
   }
 
   private static ApiException noLeader() {
@@ -321,7 +298,19 @@ public final class OperationHandler {
       usesToken = !origin.isServer() && !declared.has(Trait.IGNORES_TOKEN);
     }
 
+    /// A wait that ends for lack of a leader continues on another server, also that of this
+    /// server's own agent.
     private Envelope envelope(AuditTrail trail) {
+      Envelope envelope = ofCaller(trail);
+      if (!origin.isSelf()) {
+        envelope.sentByAgent(origin.seenIndex());
+      }
+      return options.needsLeader()
+          ? envelope.endingStaleWaits(_ -> true)
+          : envelope.endingStaleWaits();
+    }
+
+    private Envelope ofCaller(AuditTrail trail) {
       Executor worker = workers.apply(origin.peer());
       if (origin.isServer()) {
         return Envelope.of(Caller.SYSTEM, worker);
@@ -495,17 +484,11 @@ public final class OperationHandler {
       /// A blocking query notices only those changes of the timeline and of permissions that happen
       /// while it waits. This covers the time since the caller's last answer.
       @Override
-      @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
       public void waiting(ParkedQuery wait) {
         if (!blocks) {
           return;
         }
-        if (options.needsLeader()) {
-          needingLeader.add(result);
-          if (!isChecking.getAndSet(true)) {
-            leaderCheck.wake();
-          }
-        }
+
         if (!origin.isSelf() && !declared.isCacheable()) {
           standing.add(wait);
         }
@@ -513,7 +496,7 @@ public final class OperationHandler {
             result,
             (_, _) -> {
               standing.remove(wait);
-              needingLeader.remove(result);
+
               wait.cancel();
             });
         origin.beginWait(true);

@@ -11,9 +11,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isForwarded whether a follower has sent it
 /// @param isServer whether a server runs it for its own agent, with all permissions
+/// @param seenIndex see [SeenStates]; 0 for a call of this agent
 /// @param result what the caller waits for; a [RunningCall] if that is another agent
 record Origin(
-    RpcPeer peer, boolean isForwarded, boolean isServer, Fence fence, CompletableFuture<?> result) {
+    RpcPeer peer,
+    boolean isForwarded,
+    boolean isServer,
+    Fence fence,
+    long seenIndex,
+    CompletableFuture<?> result) {
 
   /// Whether this agent has started the operation.
   boolean isSelf() {

@@ -3,6 +3,7 @@ package org.consulkv.routing.router;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -17,14 +18,18 @@ abstract class RetryingCall<T> {
   final Router router;
   final RoutedCall routedCall;
   final CompletableFuture<T> result = new CompletableFuture<>();
+  private final Account waitingPlaces;
   private int attempts;
+  private boolean wasSent;
 
   /// The caller whose waiting place this call holds; null if it has none.
   private @Nullable CallerId waitingAs;
 
   private volatile @Nullable CompletableFuture<Bytes> call;
 
-  RetryingCall(Router router, RoutedCall routedCall) {
+  /// @param waitingPlaces limits the calls that wait for the same datacenter
+  RetryingCall(Router router, RoutedCall routedCall, Account waitingPlaces) {
+    this.waitingPlaces = waitingPlaces;
     this.router = router;
     this.routedCall = routedCall;
   }
@@ -51,10 +56,16 @@ abstract class RetryingCall<T> {
     return router.retryForServer(attempts++, routedCall.sinceNanos(), next);
   }
 
-  /// Whether it calls another datacenter.
-  boolean isRemote() {
-    return false;
+  /// Returns the request for the attempt that starts.
+  Bytes nextRequest() {
+    RoutedCall.Query query = routedCall.query();
+    Bytes request = wasSent && query != null ? query.repetition().get() : routedCall.request();
+    wasSent = true;
+    return request;
   }
+
+  /// Is notified of every failed attempt, before it is decided what follows.
+  void noteFailure(RpcException failure) {}
 
   /// Handles the answer.
   abstract void complete(Bytes answer);
@@ -74,15 +85,24 @@ abstract class RetryingCall<T> {
             leaveWaitingPlace();
           } else if (failure == null) {
             leaveWaitingPlace();
-            complete(answer);
+            handleAnswer(answer);
           } else {
             handleFailure(failure);
           }
         });
   }
 
+  private void handleAnswer(Bytes answer) {
+    try {
+      complete(answer);
+    } catch (RuntimeException malformed) {
+      result.completeExceptionally(malformed);
+    }
+  }
+
   private void handleFailure(Throwable failure) {
     RpcException rpcFailure = toRpcException(failure);
+    noteFailure(rpcFailure);
     switch (rpcFailure.reason()) {
       case REFUSED -> {
         leaveWaitingPlace();
@@ -119,7 +139,7 @@ abstract class RetryingCall<T> {
   void retryOrFail(String message, ErrorKind kind, @Nullable Throwable cause) {
     if (waitingAs == null) {
       CallerId caller = routedCall.caller().get();
-      if (!router.waitingPlaces(isRemote()).tryReserve(caller, 1)) {
+      if (!waitingPlaces.tryReserve(caller, 1)) {
         fail(ErrorKind.OVERLOADED, "too many requests are held already; try again later", cause);
         return;
       }
@@ -145,7 +165,7 @@ abstract class RetryingCall<T> {
 
   void leaveWaitingPlace() {
     if (waitingAs != null) {
-      router.waitingPlaces(isRemote()).release(waitingAs, 1);
+      waitingPlaces.release(waitingAs, 1);
       waitingAs = null;
     }
   }

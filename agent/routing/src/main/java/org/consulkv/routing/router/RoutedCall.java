@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.jspecify.annotations.Nullable;
 
 /// A call to another agent.
 ///
@@ -16,6 +17,8 @@ import org.consulkv.limits.caller.CallerId;
 ///   wait, so that later calls should prefer another one
 /// @param caller the one whose share the call uses if it has to wait for a server; asked only then,
 ///   on any thread
+/// @param query null unless the call is a query
+/// @param isIndirect whether the server may wait for another datacenter before it answers
 public record RoutedCall(
     String method,
     Bytes request,
@@ -23,8 +26,29 @@ public record RoutedCall(
     Duration maxWait,
     long sinceNanos,
     Predicate<Bytes> expectedPromptly,
-    Supplier<CallerId> caller) {
+    Supplier<CallerId> caller,
+    @Nullable Query query,
+    boolean isIndirect) {
   private static final long LONG_AGO = Duration.ofHours(1).toNanos();
+
+  /// Lets a query move to another server. Its functions are called on any thread.
+  ///
+  /// @param blocks whether it waits for a change
+  /// @param repetition returns the request for a further attempt, with the rest of the wait
+  /// @param isLeaderless tests whether an answer is from a server that has lost its leader
+  public record Query(boolean blocks, Supplier<Bytes> repetition, Predicate<Bytes> isLeaderless) {}
+
+  /// A call that is no query, and that its server answers without other datacenters.
+  public RoutedCall(
+      String method,
+      Bytes request,
+      boolean repeatable,
+      Duration maxWait,
+      long sinceNanos,
+      Predicate<Bytes> expectedPromptly,
+      Supplier<CallerId> caller) {
+    this(method, request, repeatable, maxWait, sinceNanos, expectedPromptly, caller, null, false);
+  }
 
   /// A call that uses the agent's own share.
   public RoutedCall(
@@ -46,6 +70,44 @@ public record RoutedCall(
   /// The same call, which fails instead of waiting if no server can answer now.
   public RoutedCall withoutWaiting() {
     return new RoutedCall(
-        method, request, repeatable, maxWait, sinceNanos - LONG_AGO, expectedPromptly, caller);
+        method,
+        request,
+        repeatable,
+        maxWait,
+        sinceNanos - LONG_AGO,
+        expectedPromptly,
+        caller,
+        query,
+        isIndirect);
+  }
+
+  public RoutedCall asQuery(Query details) {
+    return new RoutedCall(
+        method,
+        request,
+        repeatable,
+        maxWait,
+        sinceNanos,
+        expectedPromptly,
+        caller,
+        details,
+        isIndirect);
+  }
+
+  public RoutedCall indirect(boolean mayWaitForOthers) {
+    return new RoutedCall(
+        method,
+        request,
+        repeatable,
+        maxWait,
+        sinceNanos,
+        expectedPromptly,
+        caller,
+        query,
+        mayWaitForOthers);
+  }
+
+  boolean blocks() {
+    return query != null && query.blocks();
   }
 }

@@ -53,9 +53,12 @@ public final class Router implements AutoCloseable {
   private final LeaderWait leaderWait;
   private final Account waiting;
 
-  /// Counted separately, so that requests for a datacenter that is down cannot exhaust the limit
-  /// for local ones.
-  private final Account waitingForRemote;
+  /// Counted by datacenter, so that the requests for one that is down cannot exhaust the limit for
+  /// the others.
+  private final Map<String, Account> waitingForRemote = new ConcurrentHashMap<>();
+
+  private final ServerSelector indirectSelector;
+  private volatile Runnable onUnreachable = () -> {};
 
   private final AtomicLong writes = new AtomicLong();
   private volatile long unreachableUntilNanos;
@@ -87,7 +90,7 @@ public final class Router implements AutoCloseable {
     leaderWait = new LeaderWait(timers, randomSource);
     leadership.onLeaderReady(leaderWait::leaderReady);
     waiting = Account.ofSlots(config.maxWaiting());
-    waitingForRemote = Account.ofSlots(config.maxWaiting());
+    indirectSelector = newSelector(config.datacenter());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
   }
 
@@ -118,9 +121,25 @@ public final class Router implements AutoCloseable {
     return clock.nanos() - unreachableUntilNanos >= 0;
   }
 
+  /// Sets the action that runs when [#serversInReach] becomes false. It must not block.
+  public void onUnreachable(Runnable action) {
+    onUnreachable = action;
+  }
+
+  /// Whether enough other servers are alive, according to gossip, to have a leader without this
+  /// server.
+  public boolean othersHaveMajority() {
+    List<ServerInfo> all = directory.servers(config.datacenter());
+    return all.stream().filter(ServerInfo::alive).count() - 1 > all.size() / 2;
+  }
+
   void reportReach(boolean reached) {
     if (!reached) {
+      boolean isNew = serversInReach();
       unreachableUntilNanos = clock.nanos() + UNREACHABLE_FOR.toNanos();
+      if (isNew) {
+        onUnreachable.run();
+      }
     } else if (!serversInReach()) {
       unreachableUntilNanos = clock.nanos();
     }
@@ -202,9 +221,16 @@ public final class Router implements AutoCloseable {
   }
 
   ServerSelector selector(String datacenter) {
-    return selectors.computeIfAbsent(
-        datacenter,
-        dc -> new ServerSelector(() -> directory.servers(dc), config.agents(), randomSource));
+    return selectors.computeIfAbsent(datacenter, this::newSelector);
+  }
+
+  /// The order of this datacenter's servers for [indirect calls][RoutedCall#isIndirect].
+  ServerSelector indirectSelector() {
+    return indirectSelector;
+  }
+
+  private ServerSelector newSelector(String datacenter) {
+    return new ServerSelector(() -> directory.servers(datacenter), config.agents(), randomSource);
   }
 
   /// Holds a request that failed because there is no leader, and runs the step when a leader is
@@ -233,9 +259,18 @@ public final class Router implements AutoCloseable {
     return new Destination.Datacenter(config.datacenter());
   }
 
-  /// The places of the requests that wait for this datacenter, or for all others.
-  Account waitingPlaces(boolean remote) {
-    return remote ? waitingForRemote : waiting;
+  /// The places of the requests that wait for a datacenter.
+  ///
+  /// @param datacenter empty for this one
+  Account waitingPlaces(String datacenter) {
+    return datacenter.isEmpty() || !isRemote(datacenter)
+        ? waiting
+        : waitingForRemote.computeIfAbsent(datacenter, _ -> Account.ofSlots(config.maxWaiting()));
+  }
+
+  /// The name of this agent's datacenter.
+  public String datacenter() {
+    return config.datacenter();
   }
 
   /// Whether this is the name of another datacenter.
@@ -274,6 +309,7 @@ public final class Router implements AutoCloseable {
 
   private void shuffleServers() {
     List.copyOf(selectors.values()).forEach(ServerSelector::shuffle);
+    indirectSelector.shuffle();
     synchronized (this) {
       if (!closed) {
         nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
@@ -327,8 +363,8 @@ public final class Router implements AutoCloseable {
   ///   can answer
   /// @param shuffleInterval the minimum time between two changes of the order of servers; up to
   ///   half of it is added
-  /// @param maxWaiting the maximum number of waiting requests for this datacenter, and again for
-  ///   all others; further ones fail at once
+  /// @param maxWaiting the maximum number of waiting requests for each datacenter; further ones
+  ///   fail at once
   /// @param agents the number of agents in this datacenter
   public record RouterConfig(
       String datacenter,

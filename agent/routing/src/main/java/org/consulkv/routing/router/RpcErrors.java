@@ -9,6 +9,7 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -29,6 +30,12 @@ public final class RpcErrors {
   /// has refused it.
   public static boolean isOutage(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof OutageException;
+  }
+
+  /// Whether a call has failed because the servers that it has reached have no leader.
+  public static boolean foundNoLeader(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof OutageException outage
+        && LogErrors.NO_LEADER.equals(outage.getMessage());
   }
 
   /// Whether another server has received an operation, and has reported this error about it.

@@ -1,8 +1,10 @@
 package org.consulkv.routing.router;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +32,9 @@ final class ServerSelector {
 
   private static final int AVOIDED_SHUFFLES = 4;
 
+  /// While no server has a leader, most queries are answered by the first one.
+  private static final Duration SEARCH_PAUSE = Duration.ofSeconds(1);
+
   private final Supplier<List<ServerInfo>> servers;
   private final IntSupplier agents;
   private final RandomSource randomSource;
@@ -41,6 +46,7 @@ final class ServerSelector {
   private int avoidedShuffles;
   private long calls;
   private boolean isBusy;
+  private OptionalLong failedSearchNanos = OptionalLong.empty();
 
   /// @param servers the servers of the datacenter, alive or not
   /// @param agents the number of agents in this datacenter
@@ -86,6 +92,23 @@ final class ServerSelector {
     }
     if (leader != null && leader.id().equals(id)) {
       avoidedShuffles = AVOIDED_SHUFFLES;
+    }
+  }
+
+  /// Whether a query that a server has answered without a leader should ask the others.
+  synchronized boolean maySearch(long nowNanos) {
+    return failedSearchNanos.isEmpty()
+        || nowNanos - failedSearchNanos.getAsLong() >= SEARCH_PAUSE.toNanos();
+  }
+
+  synchronized void foundNoLeader(long nowNanos) {
+    failedSearchNanos = OptionalLong.of(nowNanos);
+  }
+
+  /// Moves a server to the front that has a leader, unlike those before it.
+  synchronized void foundLeaderAt(String id) {
+    if (order.remove(id)) {
+      order.addFirst(id);
     }
   }
 

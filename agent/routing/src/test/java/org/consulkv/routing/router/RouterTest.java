@@ -15,6 +15,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.testkit.seed.Gen;
@@ -52,6 +53,58 @@ class RouterTest {
     }
     assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isCompletedExceptionally();
     assertThat(router.toLeader(cluster.routedCall(false))).isNotDone();
+  }
+
+  @Test
+  void keepsPlacesForAThirdDatacenterWhileAnotherIsDown() {
+    for (int i = 0; i < 100; i++) {
+      var _ = router.toDatacenter("dc2", cluster.routedCall(true));
+    }
+
+    assertThat(router.toDatacenter("dc3", cluster.routedCall(true))).isNotDone();
+  }
+
+  @Test
+  void aMethodThatNoServerHasIsNoOutage() {
+    cluster.server("s1", "dc1");
+    cluster.answers.put("s1", () -> CompletableFuture.failedFuture(RpcMethods.missing("")));
+
+    assertThat(router.toServer(cluster.routedCall(true).withoutWaiting()))
+        .isCompletedExceptionally();
+    assertThat(router.serversInReach()).isTrue();
+  }
+
+  @Test
+  void failuresOfIndirectCallsDoNotMoveTheOthers() {
+    FakeCluster three = threeServers();
+    Router any = three.router(1, 100);
+    Bytes first = any.toServer(three.routedCall(true)).join();
+    List.of("s1", "s2", "s3").forEach(name -> three.fails(name, Reason.LOST));
+    three.answers.put(
+        "s" + (first.toUtf8().equals("s1") ? 2 : 1),
+        () -> CompletableFuture.completedFuture(Bytes.EMPTY));
+
+    assertThat(any.toServer(three.routedCall(true).indirect(true))).isCompleted();
+
+    three.answers.put(first.toUtf8(), () -> CompletableFuture.completedFuture(first));
+    assertThat(any.toServer(three.routedCall(true))).isCompletedWithValue(first);
+  }
+
+  @Test
+  void usesTheAnswerOfAServerWithoutALeaderIfTheOthersHang() {
+    FakeCluster three = threeServers();
+    Router any = three.router(1, 100);
+    Bytes first = any.toServer(three.routedCall(true)).join();
+    three.answers.replaceAll(
+        (name, answer) -> name.equals(first.toUtf8()) ? answer : CompletableFuture::new);
+    var query = new RoutedCall.Query(false, () -> Bytes.EMPTY, _ -> true);
+
+    CompletableFuture<Bytes> answer = any.toServer(three.routedCall(true).asQuery(query));
+    assertThat(answer).isNotDone();
+    three.time.advance(Duration.ofSeconds(1));
+
+    assertThat(answer).isCompletedWithValue(first);
+    assertThat(any.toServer(three.routedCall(true).asQuery(query))).isCompletedWithValue(first);
   }
 
   @Test
@@ -350,7 +403,7 @@ class RouterTest {
     cluster.time.advance(Duration.ofSeconds(2));
 
     assertThat(other).isCompletedWithValue(Optional.empty());
-    assertThat(router.waitingPlaces(false).usedBytes()).isZero();
+    assertThat(router.waitingPlaces("").usedBytes()).isZero();
   }
 
   private RoutedCall callOf(CallerId caller) {

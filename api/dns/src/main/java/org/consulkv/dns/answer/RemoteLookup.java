@@ -1,5 +1,7 @@
 package org.consulkv.dns.answer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -37,6 +39,9 @@ public record RemoteLookup(Bytes name, int type, ZoneSettings settings, String n
         InstanceSubject<LookupResult> {
   /// DNS clients do not wait longer.
   static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// With its length, as in a DNS message.
+  private static final String QUERY_LABEL = "\5query";
 
   /// Most of a request are the TTLs of services.
   private static final int MAX_REQUEST_BYTES = 64 << 10;
@@ -83,6 +88,12 @@ public record RemoteLookup(Bytes name, int type, ZoneSettings settings, String n
   @Override
   public boolean isQuery() {
     return true;
+  }
+
+  /// True for every name with the label of prepared queries.
+  @Override
+  public boolean mayFailOver() {
+    return new String(name.shared(), ISO_8859_1).contains(QUERY_LABEL);
   }
 
   /// The lookup sees only what the caller may read.

@@ -11,12 +11,14 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.config.address.ListenAddress;
@@ -28,6 +30,11 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.query.QueryResult;
+import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.acl.AclId;
+import org.consulkv.state.acl.Grants;
+import org.consulkv.state.acl.Policy;
+import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +145,38 @@ class DnsListenerTest {
       available.set(true);
       assertThat(addresses(other.ask("web.query.consul", Type.A)))
           .containsExactly("web.query.consul. 0 A 10.0.0.1");
+    }
+  }
+
+  @Test
+  void doesNotCacheThatTheTokenOfAPreparedQueryIsMissing() {
+    catalog.node("web1", "10.0.0.1").instance("web1", "web", 80);
+    AtomicBoolean hasToken = new AtomicBoolean();
+    catalog.runQueriesWith((_, _, _) ->
+        hasToken.get() ? TestCatalog.executed(catalog.health("web"), "", "") : Optional.empty());
+    var token =
+        new Token(
+            new AclId(new UUID(1, 1)),
+            "secret",
+            "",
+            List.of(),
+            Grants.of(Policy.GLOBAL_MANAGEMENT),
+            false,
+            "",
+            "",
+            Instant.EPOCH,
+            null,
+            0,
+            0);
+    try (TestDnsListener other = new TestDnsListener(catalog, SocketTransport.best())) {
+      for (int i = 0; i < 20; i++) { // Each event loop receives some of the queries.
+        assertThat(other.ask("web.query.consul", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+      }
+
+      hasToken.set(true);
+      catalog.server().writes().propose(new AclCommand.Create(token)).join();
+
+      assertThat(addresses(other.ask("web.query.consul", Type.A))).hasSize(1);
     }
   }
 

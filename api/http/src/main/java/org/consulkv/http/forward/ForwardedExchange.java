@@ -18,6 +18,7 @@ import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.routing.router.SeenStates;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,12 @@ final class ForwardedExchange extends ReceivedExchange {
 
   /// @param gate whether this server is stopping
   ForwardedExchange(
-      ForwardedRequest request, EventLoop loop, ReadYourWrites readYourWrites, RequestGate gate) {
-    super(request, loop);
+      ForwardedRequest request,
+      EventLoop loop,
+      ReadYourWrites readYourWrites,
+      SeenStates states,
+      RequestGate gate) {
+    super(request, loop, states);
     this.readYourWrites = readYourWrites;
     this.gate = gate;
     AsyncErrors.whenDone(
@@ -100,7 +105,7 @@ final class ForwardedExchange extends ReceivedExchange {
       reply.release();
       var _ = returnForStreaming();
     } else if (!reply.isLong()) {
-      answer.complete(ForwardedResponse.of(reply, readYourWrites.applied()).encoded());
+      answer.complete(response(reply, reply.takeBody()).encoded());
     } else {
       Thread.startVirtualThread(() -> sendWhole(reply));
     }
@@ -120,7 +125,7 @@ final class ForwardedExchange extends ReceivedExchange {
       answer.complete(
           reply
               .takeBody(MAX_WHOLE_BYTES)
-              .map(body -> ForwardedResponse.of(reply, body, readYourWrites.applied()))
+              .map(body -> response(reply, body))
               .orElseGet(() -> tooLong(reply))
               .encoded());
     } catch (RuntimeException e) {
@@ -135,7 +140,12 @@ final class ForwardedExchange extends ReceivedExchange {
         "the request was executed with status "
             + reply.status()
             + ", but its response is too long to be forwarded";
-    return ForwardedResponse.of(Response.text(500, message), readYourWrites.applied());
+    Response error = Response.text(500, message);
+    return response(error, error.takeBody());
+  }
+
+  private ForwardedResponse response(Response reply, byte[] body) {
+    return ForwardedResponse.of(reply, body, readYourWrites.applied(), seen());
   }
 
   @Override
@@ -156,7 +166,7 @@ final class ForwardedExchange extends ReceivedExchange {
   @Override
   public boolean returnForStreaming() {
     responding(RETRIED);
-    answer.complete(ForwardedResponse.LONG.encoded());
+    answer.complete(ForwardedResponse.tooLongForMessage(seen()).encoded());
     return true;
   }
 

@@ -1,5 +1,6 @@
 package org.consulkv.http.forward;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import org.consulkv.base.binary.Bytes;
@@ -27,6 +28,13 @@ public record ForwardedRequest(
 
   ForwardedRequest withBody(Bytes other) {
     return new ForwardedRequest(method, target, headers, other, bodyLength, origin);
+  }
+
+  /// The same blocking query with another wait. Of two equal parameters, the first one counts.
+  ForwardedRequest waiting(Duration wait) {
+    String[] parts = target.split("\\?", 2);
+    String changed = parts[0] + "?wait=" + Math.max(1, wait.toMillis()) + "ms&" + parts[1];
+    return new ForwardedRequest(method, changed, headers, body, bodyLength, origin);
   }
 
   /// The path and query without the parameters of a blocking query.

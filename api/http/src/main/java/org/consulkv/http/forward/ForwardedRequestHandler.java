@@ -34,6 +34,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.routing.router.SeenStates;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.server.engine.error.Overload;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ public final class ForwardedRequestHandler {
   private final Supplier<EventLoop> loops;
   private final Map<EventLoop, Executor> executors = new ConcurrentHashMap<>();
   private final ReadYourWrites readYourWrites;
+  private final SeenStates states;
 
   /// Finds the handler of a forwarded request.
   public interface Dispatcher {
@@ -78,6 +80,7 @@ public final class ForwardedRequestHandler {
       int maxHeaderBytes,
       Supplier<EventLoop> loops,
       ReadYourWrites readYourWrites,
+      SeenStates states,
       Account waiting,
       AccessLog accessLog) {
     this.accessLog = accessLog;
@@ -88,6 +91,7 @@ public final class ForwardedRequestHandler {
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
     this.loops = loops;
     this.readYourWrites = readYourWrites;
+    this.states = states;
   }
 
   /// @param maxBodyBytes the longest body that a route accepts
@@ -112,7 +116,7 @@ public final class ForwardedRequestHandler {
     RequestHandler call = open(request);
     Optional<EventLoop> ofFollower = loopOfFollower(request);
     EventLoop loop = ofFollower.orElseGet(loops);
-    var exchange = new ForwardedExchange(request, loop, readYourWrites, gate);
+    var exchange = new ForwardedExchange(request, loop, readYourWrites, states, gate);
     AsyncErrors.whenDone(exchange.answer(), (_, _) -> exchange.logTo(accessLog));
     if (ofFollower.isPresent()) {
       loop.execute(() -> handle(call, exchange));
@@ -159,7 +163,8 @@ public final class ForwardedRequestHandler {
       RequestHandler call = open(request);
       Bytes body = call.streamsBody() ? Bytes.EMPTY : body(from, request, call, memory);
       var exchange =
-          new ForwardedStreamExchange(request.withBody(body), loops.get(), from, to, memory);
+          new ForwardedStreamExchange(
+              request.withBody(body), loops.get(), states, from, to, memory);
       exchange.loop().execute(() -> handle(call, exchange));
       try {
         exchange.await(readYourWrites);

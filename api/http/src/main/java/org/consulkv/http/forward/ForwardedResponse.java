@@ -1,8 +1,10 @@
 package org.consulkv.http.forward;
 
+import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.router.SeenStates.SeenState;
 
 /// The response to a forwarded request.
 ///
@@ -10,18 +12,20 @@ import org.consulkv.ports.rpc.RpcException;
 /// @param applied index of the last log entry that the answering server had applied
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
 ///   stream
-public record ForwardedResponse(int status, Bytes lines, Bytes body, long applied, boolean isLong) {
-  static final ForwardedResponse LONG =
-      new ForwardedResponse(200, Bytes.EMPTY, Bytes.EMPTY, 0, true);
-
-  /// Takes the response's content and releases it.
-  static ForwardedResponse of(Response reply, long applied) {
-    return of(reply, reply.takeBody(), applied);
+/// @param seen a state that includes the response; empty if either agent runs release 2.0
+public record ForwardedResponse(
+    int status, Bytes lines, Bytes body, long applied, boolean isLong, Optional<SeenState> seen) {
+  static ForwardedResponse tooLongForMessage(Optional<SeenState> seen) {
+    return new ForwardedResponse(200, Bytes.EMPTY, Bytes.EMPTY, 0, true, seen);
   }
 
-  static ForwardedResponse of(Response reply, byte[] body, long applied) {
+  static ForwardedResponse of(Response reply, byte[] body, long applied, Optional<SeenState> seen) {
     return new ForwardedResponse(
-        reply.status(), Bytes.owning(reply.lines()), Bytes.owning(body), applied, false);
+        reply.status(), Bytes.owning(reply.lines()), Bytes.owning(body), applied, false, seen);
+  }
+
+  boolean isLeaderless() {
+    return seen.filter(SeenState::isLeaderless).isPresent();
   }
 
   Bytes encoded() {

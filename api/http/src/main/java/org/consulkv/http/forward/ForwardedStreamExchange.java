@@ -14,6 +14,7 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.routing.router.SeenStates;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long. A
 /// pending response is not notified if that agent disconnects: writing the response fails.
@@ -30,10 +31,11 @@ final class ForwardedStreamExchange extends ReceivedExchange {
   ForwardedStreamExchange(
       ForwardedRequest request,
       EventLoop loop,
+      SeenStates states,
       InputStream body,
       OutputStream out,
       MemoryBudget.Transfer memory) {
-    super(request, loop);
+    super(request, loop, states);
     this.memory = memory;
     this.body = body;
     this.out = out;
@@ -52,7 +54,7 @@ final class ForwardedStreamExchange extends ReceivedExchange {
     }
     try {
       var pieces = new BufferedOutputStream(out, HttpLimits.PIECE_BYTES);
-      var head = ForwardedResponse.of(reply, new byte[0], readYourWrites.applied());
+      var head = ForwardedResponse.of(reply, new byte[0], readYourWrites.applied(), seen());
       pieces.write(LengthPrefixed.of(head.encoded()).shared());
       reply.writeBodyTo(pieces);
       pieces.flush();

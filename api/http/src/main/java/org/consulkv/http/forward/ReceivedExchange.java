@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.audit.AccessLog;
 import org.consulkv.http.listener.Exchange;
@@ -16,6 +17,8 @@ import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.router.SeenStates;
+import org.consulkv.routing.router.SeenStates.SeenState;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -29,10 +32,12 @@ abstract class ReceivedExchange implements Exchange {
   final ForwardedRequest request;
   private final RpcPeer peer = RpcPeer.current();
   private final EventLoop loop;
+  private final SeenStates states;
   private final RequestTrace trace;
   private volatile int status = CANCELLED;
 
-  ReceivedExchange(ForwardedRequest request, EventLoop loop) {
+  ReceivedExchange(ForwardedRequest request, EventLoop loop, SeenStates states) {
+    this.states = states;
     this.request = request;
     this.loop = loop;
     trace = ForwardedHeaders.trace(request.headers());
@@ -41,6 +46,11 @@ abstract class ReceivedExchange implements Exchange {
   @Override
   public RequestTrace trace() {
     return trace;
+  }
+
+  /// Returns a state that includes the response. Call it after the response was computed.
+  final Optional<SeenState> seen() {
+    return request.origin().seen().map(asked -> states.of(asked.datacenter()));
   }
 
   /// Notes the status of the response, or [#RETRIED], before it is sent.
@@ -122,7 +132,8 @@ abstract class ReceivedExchange implements Exchange {
   @Override
   public boolean returnForRetry() {
     return request.origin().onlyLeader()
-        && reject(Reason.NO_LEADER, "this server is not the leader");
+        ? reject(Reason.NO_LEADER, "this server is not the leader")
+        : states.isLeaderless() && returnToSender();
   }
 
   /// Ends the call without a response.

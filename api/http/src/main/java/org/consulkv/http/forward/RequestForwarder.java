@@ -19,6 +19,7 @@ import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Relay;
 import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.Router.Destination;
+import org.consulkv.routing.router.SeenStates;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.ApiException;
@@ -50,6 +51,7 @@ public final class RequestForwarder implements Forwarder {
   private final Agent agent;
   private final WaitTimes waits;
   private final ReadYourWrites readYourWrites;
+  private final SeenStates states;
   private final StreamingForwarder streams;
 
   /// @param mayBlock runs blocking work
@@ -57,7 +59,8 @@ public final class RequestForwarder implements Forwarder {
     this.agent = agent;
     this.waits = waits;
     readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
-    streams = new StreamingForwarder(agent.router(), readYourWrites, mayBlock);
+    states = agent.cluster().seenStates();
+    streams = new StreamingForwarder(agent.router(), readYourWrites, states, mayBlock);
   }
 
   @Override
@@ -150,21 +153,45 @@ public final class RequestForwarder implements Forwarder {
       boolean read = request.methodName().equals("GET");
       boolean immediate = read && !request.query().has("index");
       Duration timeout = agent.config().limits().rpcClientTimeout();
-      return new RoutedCall(
-          ApiCalls.API.name(),
-          ApiCalls.API.encodeRequest(forwarded(hop, request.target())),
-          read,
-          read && blocks() ? timeout.plus(longestWait()) : timeout,
-          hop.sinceNanos(),
-          answer -> immediate || ForwardedResponse.decode(answer).status() >= 500,
-          this::caller);
+      ForwardedRequest forwarded = forwarded(hop, request.target());
+      boolean waitsForChange = read && blocks();
+      Duration wait = waitsForChange ? longestWait() : Duration.ZERO;
+      RoutedCall call =
+          new RoutedCall(
+                  ApiCalls.API.name(),
+                  ApiCalls.API.encodeRequest(forwarded),
+                  read,
+                  timeout.plus(wait),
+                  hop.sinceNanos(),
+                  answer -> immediate || ForwardedResponse.decode(answer).status() >= 500,
+                  this::caller)
+              .indirect(mayLeaveDatacenter());
+      if (!read) {
+        return call;
+      }
+      return call.asQuery(
+          new RoutedCall.Query(
+              waitsForChange,
+              () -> wait.isZero() ? call.request() : withRestOf(wait, forwarded),
+              answer -> ForwardedResponse.decode(answer).isLeaderless()));
+    }
+
+    private boolean mayLeaveDatacenter() {
+      return (!request.datacenter().isEmpty() && router.isRemote(request.datacenter()))
+          || (request.route().path().equals("/v1/query/") && request.path().endsWith("/execute"));
+    }
+
+    /// Encodes a blocking query for a further attempt. Its server adds up to a sixteenth again.
+    private Bytes withRestOf(Duration longest, ForwardedRequest query) {
+      long leftNanos = longest.toNanos() / 17 * 16 - (System.nanoTime() - request.startNanos());
+      return ApiCalls.API.encodeRequest(query.waiting(Duration.ofNanos(leftNanos)));
     }
 
     private Duration longestWait() {
       try {
         return waits.longest(ReadOptions.of(request.query()).maxWait());
       } catch (ApiException e) {
-        return waits.longest(waits.maxWait()); // the other agent returns the error
+        return Duration.ZERO; // the other agent returns the error
       }
     }
 
@@ -175,7 +202,7 @@ public final class RequestForwarder implements Forwarder {
           ForwardedHeaders.of(request),
           isStream() ? Bytes.EMPTY : Bytes.owning(request.exchange().body()),
           isStream() ? 0 : request.exchange().bodyLength(),
-          RequestOrigin.of(request, hop.isToLeader()));
+          RequestOrigin.of(request, hop.isToLeader(), states.of(request.datacenter())));
     }
 
     @Override
@@ -187,6 +214,9 @@ public final class RequestForwarder implements Forwarder {
     /// If the response is too long for a message, the request is repeated as a stream, without
     /// blocking: the blocking query has already ended.
     private void deliver(Hop hop, ForwardedResponse response) {
+      if (!request.isWrite()) {
+        response.seen().ifPresent(states::add);
+      }
       if (response.status() == 403 && agent.server().isEmpty()) {
         agent.views().recheck(request.effectiveToken());
       }
@@ -202,7 +232,7 @@ public final class RequestForwarder implements Forwarder {
     protected void fail(Hop hop, Throwable failure) {
       boolean lacksState =
           hop.isRead() && LogErrors.isNoLeader(failure) && !replica().hasValidState();
-      request.sendError(lacksState ? replica().refusal() : failure);
+      request.fail(lacksState ? replica().refusal() : failure);
     }
 
     @Override

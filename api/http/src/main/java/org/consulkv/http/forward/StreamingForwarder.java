@@ -22,6 +22,7 @@ import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Router.Destination;
+import org.consulkv.routing.router.SeenStates;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.Overload;
@@ -49,6 +50,7 @@ final class StreamingForwarder {
 
   private final Router router;
   private final ReadYourWrites readYourWrites;
+  private final SeenStates states;
   private final Executor mayBlock;
   private final QueueLimits queue =
       QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("uploads and long responses"));
@@ -56,7 +58,9 @@ final class StreamingForwarder {
   private final FairQueue unverifiedUploads = FairQueue.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
   private final Map<String, FairQueue> uploadsByRoute = new ConcurrentHashMap<>();
 
-  StreamingForwarder(Router router, ReadYourWrites readYourWrites, Executor mayBlock) {
+  StreamingForwarder(
+      Router router, ReadYourWrites readYourWrites, SeenStates states, Executor mayBlock) {
+    this.states = states;
     this.readYourWrites = readYourWrites;
     this.router = router;
     this.mayBlock = mayBlock;
@@ -129,6 +133,9 @@ final class StreamingForwarder {
     /// The response to the client, which closes this when it is released.
     Response reply(ApiRequest request, Destination place) throws IOException {
       ForwardedResponse head = ForwardedResponse.decode(LengthPrefixed.read(in));
+      if (!request.isWrite()) {
+        head.seen().ifPresent(states::add);
+      }
       if (request.isWrite() && place instanceof Destination.Leader) {
         readYourWrites.reached(head.applied()).join();
       }

@@ -88,7 +88,7 @@ public interface Exchange {
   }
 
   /// Asks the agent that forwarded the request to try another server, because this one has no
-  /// state.
+  /// usable state.
   ///
   /// @return false if the request is from a client
   default boolean returnToSender() {

@@ -51,7 +51,7 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
 
   @Override
   public void fail(RuntimeException failure) {
-    if (!LogErrors.isNoLeader(failure) || !exchange.returnForRetry()) {
+    if (!LogErrors.isNoLeader(failure) || !exchange.returnToSender()) {
       exchange.send(api.failure(route, "GET", settings, failure));
     }
   }

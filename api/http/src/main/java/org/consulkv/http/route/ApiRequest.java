@@ -192,6 +192,9 @@ public final class ApiRequest implements Admission {
             .forwardedBy(api.forwarder().of(this))
             .addressedTo(datacenter())
             .ignoringToken(isEnabled && !checksToken);
+    if (origin != null) {
+      origin.describeTo(made, api.config().datacenter());
+    }
     envelope = checksToken ? made.guardedBy(caller -> guard().check(this, caller)) : made;
     return made;
   }

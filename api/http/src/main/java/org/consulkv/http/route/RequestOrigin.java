@@ -3,7 +3,9 @@ package org.consulkv.http.route;
 import java.util.Optional;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.router.SeenStates.SeenState;
 import org.consulkv.routing.tls.NodeClaims;
+import org.consulkv.server.engine.gateway.Envelope;
 
 /// The agent and client that a forwarded request came from.
 ///
@@ -13,13 +15,16 @@ import org.consulkv.routing.tls.NodeClaims;
 /// @param onlyLeader whether only the leader may answer; other servers reject the request
 /// @param hops how often the request was forwarded
 /// @param datacenter that of the agent
+/// @param seen the latest state of the datacenter that the request reads, as the agents on its way
+///   have seen it; empty if the sender runs release 2.0
 public record RequestOrigin(
     String node,
     String client,
     ResponseSettings settings,
     boolean onlyLeader,
     int hops,
-    String datacenter) {
+    String datacenter,
+    Optional<SeenState> seen) {
   /// From a client agent to a server, to another datacenter and its leader, to the primary
   /// datacenter and its leader, and one more.
   private static final int MAX_HOPS = 6;
@@ -29,26 +34,46 @@ public record RequestOrigin(
     hops = Math.clamp(Integer.toUnsignedLong(hops), 0, Byte.MAX_VALUE);
   }
 
+  /// An origin as release 2.0 sends it.
+  public RequestOrigin(
+      String node,
+      String client,
+      ResponseSettings settings,
+      boolean onlyLeader,
+      int hops,
+      String datacenter) {
+    this(node, client, settings, onlyLeader, hops, datacenter, Optional.empty());
+  }
+
   /// The origin of a request that this agent forwards.
-  public static RequestOrigin of(ApiRequest request, boolean onlyLeader) {
-    return request
-        .origin()
-        .map(from ->
-            new RequestOrigin(
-                from.node(),
-                from.client(),
-                from.settings(),
-                onlyLeader,
-                from.hops() + 1,
-                from.datacenter()))
-        .orElseGet(() ->
-            new RequestOrigin(
-                request.nodeName(),
-                request.clientIp(),
-                request.settings(),
-                onlyLeader,
-                1,
-                request.agentDatacenter()));
+  ///
+  /// @param own the latest state that this agent has seen
+  public static RequestOrigin of(ApiRequest request, boolean onlyLeader, SeenState own) {
+    Optional<RequestOrigin> earlier = request.origin();
+    long index = earlier.map(from -> from.seenIndex(own.datacenter())).orElse(0L);
+    return new RequestOrigin(
+        request.nodeName(),
+        request.clientIp(),
+        earlier.map(RequestOrigin::settings).orElseGet(request::settings),
+        onlyLeader,
+        earlier.map(RequestOrigin::hops).orElse(0) + 1,
+        request.agentDatacenter(),
+        Optional.of(
+            new SeenState(own.datacenter(), own.cluster(), Math.max(index, own.index()), false)));
+  }
+
+  private long seenIndex(String of) {
+    return seen.filter(state -> state.datacenter().equals(of)).map(SeenState::index).orElse(0L);
+  }
+
+  /// Describes the sender to the gateway.
+  ///
+  /// @param local the datacenter of this server
+  void describeTo(Envelope envelope, String local) {
+    envelope.sentByAgent(seenIndex(local));
+    if (seen.isPresent()) {
+      envelope.endingStaleWaits();
+    }
   }
 
   /// Replaces the node and datacenter that a caller claims by those that it may act for. Every
@@ -63,7 +88,7 @@ public record RequestOrigin(
     return peer.server() || remote
         ? this
         : new RequestOrigin(
-            claims.clientAgent(peer, node), client, settings, onlyLeader, hops, local);
+            claims.clientAgent(peer, node), client, settings, onlyLeader, hops, local, seen);
   }
 
   /// Returns the share of a request while it has no token of its own.

@@ -1,6 +1,7 @@
 package org.consulkv.http.stream;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
@@ -12,6 +13,7 @@ import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus.Contact;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.format.json.Json;
@@ -101,7 +103,12 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
             after = end;
             seen = found;
             // This read holds a place among the blocking queries, and ends the wait as theirs ends.
-            QueryOptions reserve = ReadOptions.STALE.query(options.queryBytes()).blocking(1, wait);
+            QueryOptions reserve =
+                ReadOptions.STALE
+                    .query(options.queryBytes())
+                    .staleForAtMost(
+                        Collections.max(List.of(options.toleratedSilence(), Contact.MAX_ELECTION)))
+                    .blocking(1, wait);
             request
                 .api()
                 .gateway()
@@ -201,6 +208,6 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   @Override
   public void fail(RuntimeException failure) {
     stopWaiting();
-    request.sendError(failure);
+    request.fail(failure);
   }
 }

@@ -14,6 +14,7 @@ import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.routing.router.SeenStates;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +84,7 @@ class ForwardedExchangeTest {
         new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin),
         loop,
         new ReadYourWrites(Optional.empty(), new VirtualTime()),
+        new SeenStates("dc1", Optional.empty()),
         RequestGate.opened());
   }
 }

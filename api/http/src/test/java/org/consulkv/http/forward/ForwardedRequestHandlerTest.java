@@ -21,6 +21,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.routing.router.SeenStates;
 import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +42,7 @@ class ForwardedRequestHandlerTest {
             1 << 10,
             channel::eventLoop,
             new ReadYourWrites(Optional.empty(), new VirtualTime()),
+            new SeenStates("dc1", Optional.empty()),
             new Account(8 << 20),
             new AccessLog(RequestLog.NO_WARNINGS))
         .addTo(methods, 1 << 20);

@@ -8,6 +8,7 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.query.QueryTable;
@@ -56,6 +57,10 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
       index = Math.max(index, state.lastIndex(CatalogTables.CHECKS));
       index = Math.max(index, state.lastIndex(QueryTable.TABLE));
       index = Math.max(index, state.lastIndex(ConfigTable.TABLE));
+      // A prepared query may have a token of its own.
+      index = Math.max(index, state.lastIndex(AclTables.TOKENS));
+      index = Math.max(index, state.lastIndex(AclTables.POLICIES));
+      index = Math.max(index, state.lastIndex(AclTables.ROLES));
       return new Indexed<>(index, context.store().generation());
     }
   }

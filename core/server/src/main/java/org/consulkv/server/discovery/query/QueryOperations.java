@@ -159,6 +159,11 @@ public final class QueryOperations {
           ResultSubject.Whole<Optional<QueryResult>>,
           InstanceSubject<Optional<QueryResult>> {
     @Override
+    public boolean mayFailOver() {
+      return true;
+    }
+
+    @Override
     public boolean isEmpty(List<Optional<QueryResult>> rows) {
       return rows.getFirst().isEmpty();
     }

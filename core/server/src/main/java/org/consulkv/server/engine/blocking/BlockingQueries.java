@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
@@ -189,6 +190,17 @@ public final class BlockingQueries {
   /// Ends all waits, as if their time was up: the waiters receive the current result.
   public void expireAll() {
     List.copyOf(groups.values()).forEach(QueryGroup::expireAll);
+  }
+
+  /// Fails the waits that pass a test.
+  public void failIf(Predicate<Waiter<?>> test, RuntimeException failure) {
+    for (QueryGroup<?> group : List.copyOf(groups.values())) {
+      for (WaitingCall<?> member : group.members()) {
+        if (test.test(member.waiter())) {
+          member.fail(failure);
+        }
+      }
+    }
   }
 
   /// Number of waiters.

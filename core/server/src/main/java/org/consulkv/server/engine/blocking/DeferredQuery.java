@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.blocking;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -78,6 +79,11 @@ final class DeferredQuery<R> implements ParkedQuery, Waiter<R> {
   @Override
   public RequestTrace trace() {
     return waiter.trace();
+  }
+
+  @Override
+  public boolean endsWithoutLeader(Duration silence) {
+    return waiter.endsWithoutLeader(silence);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package org.consulkv.server.engine.blocking;
 
 import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -380,6 +382,17 @@ final class QueryGroup<R> {
       member = following;
     }
     return part;
+  }
+
+  /// Returns a copy of the list of waiters.
+  synchronized List<WaitingCall<R>> members() {
+    List<WaitingCall<R>> all = new ArrayList<>(size);
+    for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
+      for (WaitingCall<R> member = chain.head; member != null; member = member.next) {
+        all.add(member);
+      }
+    }
+    return all;
   }
 
   /// Delivers the current result to all waiters.

@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.blocking;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
@@ -20,6 +21,13 @@ public interface Waiter<R> {
   /// The trace in which the wait is separated from the work before and after it.
   default RequestTrace trace() {
     return RequestTrace.NONE;
+  }
+
+  /// Whether the wait ends on a server that has lost its leader. Called on any thread.
+  ///
+  /// @param silence the time since the last contact with the leader
+  default boolean endsWithoutLeader(Duration silence) {
+    return false;
   }
 
   /// Receives the result: on the calling thread if it is available immediately, otherwise on

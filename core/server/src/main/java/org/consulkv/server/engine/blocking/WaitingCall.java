@@ -65,6 +65,16 @@ final class WaitingCall<R> implements ParkedQuery {
     }
   }
 
+  /// Ends the wait with an error, which the waiter receives on its executor.
+  void fail(RuntimeException failure) {
+    if (end()) {
+      waiter.trace().enter(Phase.EXECUTION);
+      group.leave(this);
+      group.engine().ended(waiter.caller(), 1);
+      group.engine().run(waiter.executor(), () -> waiter.fail(failure));
+    }
+  }
+
   @Override
   public void cancel() {
     if (end()) {

@@ -123,6 +123,11 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
       case PRIMARY -> forward().toPrimary(gateway.routing.primary());
       case LEADER -> forward().toLeader(this::comeBack);
       case LEADER_IF_REACHABLE -> forward().readFromLeader(false, this::comeBack);
+      case SERVER_IF_REACHABLE -> {
+        if (!forward().toOtherServer(this::comeBack)) {
+          comeBack();
+        }
+      }
       case LEADER_FOR_READ -> forward().readFromLeader(true, this::comeBack);
       case HERE, NEXT_LEADER -> throw new IllegalArgumentException("cannot send to " + to);
     }

@@ -1,8 +1,10 @@
 package org.consulkv.server.engine.gateway;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.RequestTrace;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class Envelope {
   private static final Logger LOG = LoggerFactory.getLogger(Envelope.class);
 
+  /// Limits how often a stale blocking query is repeated while no server has a leader.
+  public static final Duration MIN_STALE_WAIT = Duration.ofSeconds(3);
+
   final String secret;
   final CallerId address;
   final Executor executor;
@@ -34,6 +39,16 @@ public final class Envelope {
   String datacenter = "";
   private Consumer<Caller> guard = _ -> {};
   @Nullable Forward forward;
+
+  /// The highest index of the state that the sender has seen; negative if the sender is a client of
+  /// this server, which has seen what the server has answered.
+  long seenIndex = -1;
+
+  /// Whether the sender tries other servers if this one has no leader.
+  boolean isFromAgent;
+
+  /// Tests how long a stale blocking query has waited on a server that has lost its leader.
+  Predicate<Duration> endsStaleWait = _ -> false;
 
   /// Set if the secret does not decide who acts.
   @Nullable Caller known;
@@ -84,7 +99,7 @@ public final class Envelope {
   public static Envelope of(Caller caller, Executor executor) {
     Envelope envelope = new Envelope("", caller.id(), executor).auditedBy(caller.audit());
     envelope.known = caller;
-    return envelope;
+    return envelope.havingSeen(0);
   }
 
   public Envelope auditedBy(AuditTrail trail) {
@@ -102,6 +117,37 @@ public final class Envelope {
   public Envelope forwardedBy(Forward sender) {
     forward = sender;
     return this;
+  }
+
+  /// For a request of another agent. A server that has lost its leader does not hold it, because
+  /// the agent may reach one that has a leader.
+  ///
+  /// @param index see [#havingSeen]
+  public Envelope sentByAgent(long index) {
+    isFromAgent = true;
+    return havingSeen(index);
+  }
+
+  /// Lets a stale query wait until the state has an index that the sender has seen elsewhere.
+  ///
+  /// @param index 0 for a further step of a request that has passed the read barrier
+  public Envelope havingSeen(long index) {
+    seenIndex = Math.max(0, index);
+    return this;
+  }
+
+  /// For a sender that continues a failed wait on another server. A server that has lost its leader
+  /// then also ends a stale blocking query.
+  ///
+  /// @param test gets the time that the query has waited here; called on any thread
+  public Envelope endingStaleWaits(Predicate<Duration> test) {
+    endsStaleWait = test;
+    return this;
+  }
+
+  /// As [#endingStaleWaits(Predicate)], for a sender that comes back if no server has a leader.
+  public Envelope endingStaleWaits() {
+    return endingStaleWaits(waited -> waited.compareTo(MIN_STALE_WAIT) >= 0);
   }
 
   /// @param name the datacenter that the request names; an empty one changes nothing
@@ -144,6 +190,9 @@ public final class Envelope {
     copy.trace = trace;
     copy.forward = forward;
     copy.known = known;
+    copy.seenIndex = seenIndex;
+    copy.isFromAgent = isFromAgent;
+    copy.endsStaleWait = endsStaleWait;
     copy.isWrite = isWrite;
     copy.isCountedElsewhere = isCountedElsewhere;
     copy.caller = caller;

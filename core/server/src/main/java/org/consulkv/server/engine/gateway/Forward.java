@@ -37,7 +37,7 @@ public interface Forward {
     toLeader(here);
   }
 
-  /// Lets another server answer, because this one has no valid state and knows no leader.
+  /// Lets another server answer, because this one has no usable state and knows no leader.
   ///
   /// @param again runs after a pause if no server could; the request fails after `rpc_hold_timeout`
   /// @return false if the request can only be sent to the leader

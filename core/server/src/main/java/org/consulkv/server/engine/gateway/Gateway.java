@@ -329,7 +329,9 @@ public final class Gateway {
   }
 
   CompletableFuture<Freshness> barrier(Envelope envelope, QueryOptions options) {
-    return engine().reads().barrier(options, envelope.callerId());
+    ReadBarrier reads = engine().reads();
+    long seenIndex = envelope.seenIndex < 0 ? reads.relayedIndex() : envelope.seenIndex;
+    return reads.barrier(options, envelope.callerId(), seenIndex, !envelope.isFromAgent);
   }
 
   Engine engine() {

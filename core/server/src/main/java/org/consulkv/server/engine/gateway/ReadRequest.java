@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.Timers;
@@ -116,6 +117,8 @@ final class ReadRequest<T, R> extends Request {
     private final Freshness freshness;
     private final @Nullable ReadRequest<?, R> request;
     private final @Nullable Caller caller;
+    private final Duration maxLeaderless;
+    private final Predicate<Duration> endsStaleWait;
     private volatile ParkedQuery query = ParkedQuery.ANSWERED;
     private @Nullable Future<?> timer;
     private Timers.@Nullable Scheduled otherTimer;
@@ -138,7 +141,9 @@ final class ReadRequest<T, R> extends Request {
         boolean isReserved) {
       counters = request.counters();
       this.blocks = blocks;
-      startNanos = blocks ? 0 : counters.nowNanos();
+      startNanos = counters.nowNanos();
+      maxLeaderless = request.options.toleratedSilence();
+      endsStaleWait = request.envelope.endsStaleWait;
       reader = request.reader;
       id = caller.id();
       trace = request.envelope.trace;
@@ -242,6 +247,12 @@ final class ReadRequest<T, R> extends Request {
         counters.countRefusal();
       }
       reader.fail(failure);
+    }
+
+    @Override
+    public boolean endsWithoutLeader(Duration silence) {
+      return silence.compareTo(maxLeaderless) > 0
+          || endsStaleWait.test(Duration.ofNanos(counters.nowNanos() - startNanos));
     }
 
     @Override

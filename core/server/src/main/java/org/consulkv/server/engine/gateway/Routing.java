@@ -35,6 +35,8 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
     /// The leader if it answers at the first attempt; otherwise this degraded server.
     LEADER_IF_REACHABLE,
 
+    /// Any server that answers at the first attempt; otherwise this one, which is behind.
+    SERVER_IF_REACHABLE,
     /// The leader, for a read that this server has failed to answer.
     LEADER_FOR_READ,
 
@@ -56,7 +58,7 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
       if (forward == null
           && placement == Placement.HEALTHY_SERVER
           && replica != null
-          && replica.needsOtherServer()) {
+          && (replica.needsOtherServer() || wouldGoBack(envelope, replica))) {
         throw replica.refusal();
       }
       return Destination.HERE;
@@ -67,14 +69,22 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
     if (!isLocal(envelope)) {
       return forward.knows(envelope.datacenter) ? Destination.DATACENTER : Destination.HERE;
     }
-    if (placement == Placement.HEALTHY_SERVER
-        && !history.has(READ_HERE)
-        && replica.prefersLeader()) {
-      return Destination.LEADER_IF_REACHABLE;
+    if (placement == Placement.HEALTHY_SERVER && !history.has(READ_HERE)) {
+      if (replica.prefersLeader()) {
+        return Destination.LEADER_IF_REACHABLE;
+      }
+      if (wouldGoBack(envelope, replica)) {
+        return Destination.SERVER_IF_REACHABLE;
+      }
     }
     return placement == Placement.LEADER && !history.has(RETURNED) && !replica.leads()
         ? Destination.LEADER
         : Destination.HERE;
+  }
+
+  /// Whether a client of this server would get an older answer than it may have got before.
+  private static boolean wouldGoBack(Envelope envelope, ReplicaStatus replica) {
+    return envelope.seenIndex < 0 && replica.hasValidState() && replica.isStuckBehindItsAnswers();
   }
 
   /// Chooses where a request goes that has failed without effect. Only the lack of a leader or of a

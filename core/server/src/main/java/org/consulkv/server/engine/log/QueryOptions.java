@@ -56,6 +56,13 @@ public record QueryOptions(
     return new QueryOptions(consistency, maxStale, minIndex, maxLeaderless, 0, 0, 0);
   }
 
+  /// For how long the leader may have been silent if a server answers; negative if it needs one.
+  public Duration toleratedSilence() {
+    return consistency == Consistency.STALE && maxStale.compareTo(maxLeaderless) > 0
+        ? maxStale
+        : maxLeaderless;
+  }
+
   public boolean blocks() {
     return waitNanos > 0;
   }

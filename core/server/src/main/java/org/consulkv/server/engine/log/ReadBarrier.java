@@ -2,6 +2,7 @@ package org.consulkv.server.engine.log;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Ascii;
@@ -45,6 +46,9 @@ import org.consulkv.state.store.Store;
 ///   snapshot from before the barrier has no such guarantee.
 /// - A weaker result is returned only if the [QueryOptions] permit it. A stale query whose limit of
 ///   age or minimum index is not met is treated as a default one.
+/// - A stale query does not go back in time. If its sender has seen a later state through another
+///   server, this one catches up first or refuses. Without a leader it cannot, and then answers
+///   from its older state, except for a blocking query that names the index of a later answer.
 /// - [#snapshot] returns no state that is known to be invalid. The barrier cannot ensure this:
 ///   stale reads skip it, and the state can become invalid afterwards. So [#snapshot] checks before
 ///   it reads the store, in case a repair ends meanwhile, and after, in case one begins.
@@ -63,10 +67,16 @@ public final class ReadBarrier implements ReplicaStatus {
   private final Store store;
   private final LeaderRetry leaderWait;
 
+  /// Waits for an election, but not once this server has lost its leader.
+  private final LeaderRetry electionWait;
+
+  private final AtomicLong relayedIndex = new AtomicLong();
+
   public ReadBarrier(ReplicatedLog<Outcome> log, Store store, LeaderRetry leaderWait) {
     this.log = log;
     this.store = store;
     this.leaderWait = leaderWait;
+    electionWait = leaderWait.unless(() -> contact().isLeaderless());
   }
 
   /// Completes when [#snapshot] satisfies the consistency mode. If `isDone` is true, the caller can
@@ -89,33 +99,86 @@ public final class ReadBarrier implements ReplicaStatus {
   /// and returns the guarantee that the answer will have.
   ///
   /// @param caller is charged for the request while it waits for a leader
-  public CompletableFuture<Freshness> barrier(QueryOptions options, CallerId caller) {
-    if (permitsMissingLeader(options) && !contact().knownLeader()) {
-      return CompletableFuture.completedFuture(Freshness.LEADERLESS);
+  /// @param seenIndex the highest index of the state that the sender has seen
+  /// @param holds false to fail at once if this server has lost its leader
+  public CompletableFuture<Freshness> barrier(
+      QueryOptions options, CallerId caller, long seenIndex, boolean holds) {
+    long index = index();
+    boolean isBehind = index < seenIndex;
+    // A greater index than the sender has seen is from another cluster, or made up.
+    boolean mustCatchUp =
+        options.blocks() && index < options.index() && options.index() <= seenIndex;
+    boolean mayLackLeader = permitsMissingLeader(options) && !mustCatchUp;
+    boolean isStale = isRecentEnough(options);
+    if (!isBehind || (!mustCatchUp && contact().isLeaderless())) {
+      if (mayLackLeader && !contact().knownLeader()) {
+        return CompletableFuture.completedFuture(Freshness.LEADERLESS);
+      }
+      if (isStale) {
+        return STALE;
+      }
     }
-    if (permitsStale(options)) {
-      return STALE;
-    }
-    CompletableFuture<Void> confirmed = barrier(Consistency.DEFAULT, caller);
-    if (confirmed.state() == Future.State.SUCCESS) {
+    CompletableFuture<Void> confirmed =
+        holds && !isStale ? barrier(Consistency.DEFAULT, caller) : barrierUnlessLeaderless(caller);
+    if (confirmed.state() == Future.State.SUCCESS && !isBehind) {
       return CURRENT;
     }
     return confirmed.handle((_, failure) -> {
       if (failure == null) {
-        return Freshness.CURRENT;
+        forgetIfUnreached(seenIndex);
+        return isStale ? Freshness.STALE : Freshness.CURRENT;
       }
-      if (permitsMissingLeader(options)
-          && LogErrors.isNoLeader(failure)
-          && !UnusableStateException.caused(failure)) {
-        return Freshness.LEADERLESS;
+      if (LogErrors.isNoLeader(failure) && !UnusableStateException.caused(failure)) {
+        if (mayLackLeader) {
+          return Freshness.LEADERLESS;
+        }
+        if (isStale && !mustCatchUp) {
+          return Freshness.STALE;
+        }
       }
       throw LogErrors.translate(failure);
     });
   }
 
-  /// Whether the query accepts a stale answer and the present state is recent enough for it, so
-  /// that the leader need not be asked.
+  private CompletableFuture<Void> barrierUnlessLeaderless(CallerId caller) {
+    return electionWait.call(
+        caller,
+        () ->
+            contact().isLeaderless()
+                ? CompletableFuture.failedFuture(
+                    new LogException(LogException.Reason.NO_LEADER, "the leader is silent"))
+                : attempt(needsOtherServer(), ReadBarrier::behind));
+  }
+
+  /// An index that a current state has not reached is from another cluster.
+  private void forgetIfUnreached(long seenIndex) {
+    if (index() < seenIndex) {
+      relayedIndex.compareAndSet(seenIndex, 0);
+    }
+  }
+
+  /// Records that another server has answered a query of this one from a state with this index.
+  public void recordRelayed(long index) {
+    relayedIndex.accumulateAndGet(index, Math::max);
+  }
+
+  /// The highest index from [#recordRelayed].
+  public long relayedIndex() {
+    return relayedIndex.get();
+  }
+
+  @Override
+  public boolean isStuckBehindItsAnswers() {
+    return index() < relayedIndex() && contact().isLeaderless();
+  }
+
+  /// Whether the query of a client of this server accepts a stale answer, and the present state is
+  /// recent enough for it, so that the leader need not be asked.
   public boolean permitsStale(QueryOptions options) {
+    return isRecentEnough(options) && index() >= relayedIndex();
+  }
+
+  private boolean isRecentEnough(QueryOptions options) {
     return options.consistency() == Consistency.STALE
         && options.minIndex() <= index()
         && (options.maxStale().equals(QueryOptions.ANY_AGE)

@@ -24,6 +24,10 @@ public interface ReplicaStatus {
   /// Whether even stale reads belong on another server.
   boolean needsOtherServer();
 
+  /// Whether this server has relayed an answer from a later state than its own, and cannot catch up
+  /// because it has lost its leader.
+  boolean isStuckBehindItsAnswers();
+
   /// The error for a request that [#needsOtherServer]. It omits the detail of the condition,
   /// because the caller may not be authenticated.
   UnusableStateException refusal();
@@ -44,7 +48,7 @@ public interface ReplicaStatus {
     /// For client agents, which have no state that could be behind.
     public static final Contact NONE = new Contact(false, Duration.ZERO);
 
-    private static final Duration MAX_ELECTION = Duration.ofSeconds(3);
+    public static final Duration MAX_ELECTION = Duration.ofSeconds(3);
 
     static final Contact LEADER = new Contact(true, Duration.ZERO);
 

@@ -46,6 +46,12 @@ public sealed interface Operation permits Read, Action {
     return List.of();
   }
 
+  /// Whether its server may wait for other datacenters, so that a slow answer is no sign of a
+  /// failing server.
+  default boolean mayFailOver() {
+    return false;
+  }
+
   /// False if the operation concerns only this server, and so also runs without a valid state.
   default boolean usesState() {
     return true;

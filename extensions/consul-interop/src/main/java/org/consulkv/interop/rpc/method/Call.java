@@ -128,6 +128,8 @@ final class Call extends CallRequest implements Admission {
             .auditedBy(trail)
             .tracedBy(trace)
             .addressedTo(datacenter())
+            .sentByAgent(0)
+            .endingStaleWaits(methods.endsStaleWait)
             .forwardedBy(new CallForwarder(this, agent().router()))
             .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
             .guardedBy(this::requireRoom);

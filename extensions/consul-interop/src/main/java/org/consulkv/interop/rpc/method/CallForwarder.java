@@ -15,8 +15,10 @@ import org.consulkv.routing.router.Relay;
 import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Router.Destination;
+import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 
 /// Relays a call of a Consul agent to another server.
 ///
@@ -55,8 +57,7 @@ final class CallForwarder extends Relay {
   /// @throws RpcException if the sender must try another server
   static ConsulReply failed(ConsulCall sent, Throwable failure) {
     RpcException error = ErrorTexts.toRpc(failure);
-    if (error.reason() == Reason.UNREACHABLE
-        || (error.reason() == Reason.NO_LEADER && sent.onlyLeader())) {
+    if (error.reason() == Reason.UNREACHABLE || error.reason() == Reason.NO_LEADER) {
       throw error;
     }
     return new ConsulReply(
@@ -106,7 +107,10 @@ final class CallForwarder extends Relay {
 
   @Override
   protected void fail(Hop hop, Throwable failure) {
-    call.fail(failure);
+    call.fail(
+        RpcErrors.foundNoLeader(failure)
+            ? new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, failure)
+            : failure);
   }
 
   @Override
@@ -116,7 +120,10 @@ final class CallForwarder extends Relay {
 
   @Override
   protected boolean returnForRetry() {
-    boolean returns = call.sent.onlyLeader() || call.agent().rpc().gate().isStopping();
+    boolean returns =
+        call.sent.onlyLeader()
+            || call.agent().cluster().seenStates().isLeaderless()
+            || call.agent().rpc().gate().isStopping();
     if (returns) {
       call.fail(new RpcException(Reason.NO_LEADER, "this server is not the leader"));
     }

@@ -25,6 +25,7 @@ import org.consulkv.runtime.Agent;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Read;
@@ -48,6 +49,11 @@ final class Methods {
   final WaitTimes waits;
   final ReadYourWrites readYourWrites;
   final Metrics.Counter queries;
+
+  /// Consul's agents report an error if all servers end a stale blocking query. So it stays while
+  /// too few servers are alive for a leader.
+  final Predicate<Duration> endsStaleWait;
+
   final FairQueue fairQueue =
       FairQueue.forWork(
           MAX_QUEUED,
@@ -67,6 +73,9 @@ final class Methods {
         new WaitTimes(
             new SystemRandomSource(), config.queries().defaultTime(), config.queries().maxTime());
     readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
+    endsStaleWait =
+        waited ->
+            waited.compareTo(Envelope.MIN_STALE_WAIT) >= 0 && agent.router().othersHaveMajority();
     queries = agent.metrics().counter(CounterMetric.RPC_QUERY);
   }
 

@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.consulkv.interop.rpc.wire.ErrorTexts;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,8 +153,9 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     age = age.plus(TICK);
     if (!server.isServing()) {
       dismiss(context, "this server is stopping");
-    } else if (age.compareTo(maxLeaderless) > 0
-        && server.lastContact().compareTo(maxLeaderless) > 0) {
+    } else if ((age.compareTo(Envelope.MIN_STALE_WAIT) >= 0 && server.isCutOff())
+        || (age.compareTo(maxLeaderless) > 0
+            && server.lastContact().compareTo(maxLeaderless) > 0)) {
       dismiss(context, ErrorTexts.NO_LEADER);
     } else if (!greeted && age.compareTo(PREFACE_TIMEOUT) >= 0) {
       var _ = context.close();

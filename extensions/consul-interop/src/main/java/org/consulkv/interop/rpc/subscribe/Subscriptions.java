@@ -12,6 +12,7 @@ import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.router.Router;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -39,11 +40,16 @@ public final class Subscriptions {
     /// The time since this server last heard from a leader.
     Duration lastContact();
 
+    /// Whether this server has lost its leader, and the others may have one.
+    default boolean isCutOff() {
+      return false;
+    }
+
     /// The caller of a subscription: its token if that is known to be valid, else its address.
     CallerId identify(String secret, CallerId address);
   }
 
-  private record Running(Server server, RequestGate gate) implements ServerState {
+  private record Running(Server server, RequestGate gate, Router router) implements ServerState {
     @Override
     public boolean isServing() {
       return gate.isOpen() && !gate.isDiverting();
@@ -52,6 +58,11 @@ public final class Subscriptions {
     @Override
     public Duration lastContact() {
       return server.replica().contact().last();
+    }
+
+    @Override
+    public boolean isCutOff() {
+      return server.replica().contact().isLeaderless() && router.othersHaveMajority();
     }
 
     @Override
@@ -68,7 +79,7 @@ public final class Subscriptions {
     this(
         read,
         peering,
-        new Running(agent.server().orElseThrow(), agent.rpc().gate()),
+        new Running(agent.server().orElseThrow(), agent.rpc().gate(), agent.router()),
         MAX_LEADERLESS,
         MemoryPlan.PROCESS.openRequests());
   }
