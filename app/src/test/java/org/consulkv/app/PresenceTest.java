@@ -84,6 +84,18 @@ class PresenceTest {
     Subject(Kind kind, TestAgent agent, String ttl) {
       this.kind = kind;
       this.agent = agent;
+      register(ttl);
+    }
+
+    void remove() {
+      if (kind == Kind.KEY) {
+        assertThat(agent.answer("DELETE", "/v1/kv/" + name + "?token=root", "")).startsWith("200");
+      } else {
+        put(agent, "agent/service/deregister/" + name + "?", "");
+      }
+    }
+
+    void register(String ttl) {
       if (kind == Kind.KEY) {
         put(agent, "kv/" + name + "?check-ttl=" + ttl + "&delete-after=1s&", "value");
       } else {
@@ -268,13 +280,96 @@ class PresenceTest {
     }
   }
 
-  @Test
-  void endsWhenItsCheckIsDeregistered() {
-    var subject = new Subject(Kind.SERVICE);
-    try (Response response = subject.open()) {
-      put(client, "agent/service/deregister/" + subject.name + "?", "");
+  @ParameterizedTest
+  @EnumSource
+  void endsWhenItsCheckIsRemovedOrReplaced(Kind kind) {
+    for (TestAgent agent : new TestAgent[] {client, server}) {
+      var subject = new Subject(kind, agent, "1h");
+      try (Response response = subject.open()) {
+        subject.register("2h");
+        assertEndsAsRemoved(response);
+      }
+      try (Response response = subject.open()) {
+        subject.remove();
+        assertEndsAsRemoved(response);
+      }
+    }
+  }
 
-      assertThat(response.text()).startsWith("{\"Type\":\"error\",\"Status\":404");
+  private static void assertEndsAsRemoved(Response response) {
+    assertThat(line(response.body())).startsWith("{\"Type\":\"error\",\"Status\":404");
+  }
+
+  @Test
+  void endsWhenItsKeyIsRemovedWithATreeOrInATransaction() {
+    var subject = new Subject(Kind.KEY);
+    try (Response response = subject.open()) {
+      assertThat(server.answer("DELETE", "/v1/kv/" + subject.name + "?recurse&token=root", ""))
+          .startsWith("200");
+      subject.register("1h");
+      assertEndsAsRemoved(response);
+    }
+    try (Response response = subject.open()) {
+      put(server, "txn?", "[{'KV':{'Verb':'delete','Key':'%s'}}]".formatted(subject.name));
+      assertEndsAsRemoved(response);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theRequestOfAFormerCheckNeitherFailsNorProtectsItsSuccessor(Kind kind) {
+    var subject = new Subject(kind);
+    Response first = subject.open();
+    subject.remove();
+    subject.register("1h");
+    put(client, subject.heartbeat(), "");
+    int changes = subject.changes();
+    first.close();
+
+    try (Response _ = subject.open()) { // runs after the end of the first
+      assertThat(subject.changes()).isEqualTo(changes);
+      subject.remove();
+      subject.register("1h");
+      subject.open().close();
+      subject.awaitLoss();
+    }
+  }
+
+  @Test
+  void outlastsAChangeOfTheValue() {
+    var subject = new Subject(Kind.KEY);
+    try (Response _ = subject.open()) {
+      put(client, "kv/" + subject.name + "?check-ttl=1h&delete-after=1s&", "another value");
+    }
+    subject.awaitLoss();
+  }
+
+  @Test
+  void reachesAKeyInAnotherDatacenter() throws IOException {
+    String settings =
+        """
+        node_name = "remote" datacenter = "dc2" retry_join_wan = ["127.0.0.1:%d"]
+        retry_interval_wan = "1s"
+        """
+            .formatted(server.wanPort);
+    try (var remote = new TestAgent(settings)) {
+      Await.until(() -> remote.put("/v1/kv/far?check-ttl=1h", "").startsWith("200"));
+      Await.until(() -> client.get("/v1/kv/far?dc=dc2&token=root").startsWith("200"));
+      for (TestAgent agent : new TestAgent[] {client, server}) {
+        String target = "/v1/kv-heartbeat/far?presence&token=root&dc=";
+        try (Response _ = agent.client().put(target + "dc2").sendOk()) {
+          assertThat(remote.get("/v1/kv/far?passing")).startsWith("200");
+        }
+        Await.until(() -> remote.get("/v1/kv/far?passing").startsWith("404"));
+        assertThat(agent.put(target + "nowhere", "")).isEqualTo("500 No path to datacenter");
+
+        try (Response response = agent.client().put(target + "dc2").sendOk()) {
+          assertThat(line(response.body())).contains("heartbeat");
+          assertThat(remote.answer("DELETE", "/v1/kv/far", "")).startsWith("200");
+          assertEndsAsRemoved(response);
+        }
+        assertThat(remote.put("/v1/kv/far?check-ttl=1h", "")).startsWith("200");
+      }
     }
   }
 

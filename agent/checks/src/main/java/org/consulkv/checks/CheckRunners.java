@@ -151,6 +151,18 @@ public final class CheckRunners implements AutoCloseable {
     return false;
   }
 
+  /// As [#heartbeat(String, CheckStatus, String)], but only while this definition runs.
+  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  public boolean heartbeat(CheckDefinition definition, CheckStatus status, String output) {
+    if (running.get(FoldedName.of(definition.id()))
+            instanceof Started(var started, _, TtlCheck check)
+        && started == definition) {
+      check.heartbeat(status, output);
+      return true;
+    }
+    return false;
+  }
+
   /// Changes `discard_check_output`.
   public void discardOutput(boolean discard) {
     reporter.discardOutput(discard);

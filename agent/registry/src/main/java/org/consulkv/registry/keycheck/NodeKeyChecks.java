@@ -31,8 +31,8 @@ public record NodeKeyChecks(
   /// Three bytes for each UTF-16 unit, and the ids and statuses.
   private static final int MAX_REPORT_BYTES = 4 * MAX_OUTPUTS_LENGTH;
 
-  /// Declares the operations with which an agent acts for its own node, and the heartbeat that it
-  /// sends for the presence request of a client.
+  /// Declares the operations with which an agent acts for its own node, and those that it sends for
+  /// the presence request of a client.
   ///
   /// @param claims checks that a caller may act for the node with a name
   public static List<RemoteOperation<?, ?>> operations(RemoteOperation.Guard<String> claims) {
@@ -50,7 +50,11 @@ public record NodeKeyChecks(
             .shortResult(),
         RemoteOperation.action(KeyCheckCalls.HEARTBEAT)
             .accepting(MAX_REPORT_BYTES)
-            .with(Trait.IDEMPOTENT)
+            .with(Trait.IDEMPOTENT, Trait.ANY_DATACENTER)
+            .shortResult(),
+        RemoteOperation.read(KeyCheckCalls.TTL_CHECK)
+            .accepting(MAX_REPORT_BYTES)
+            .with(Trait.ANY_DATACENTER)
             .shortResult(),
         forNode(RemoteOperation.action(KeyCheckCalls.FENCE), RenewFence::node, claims)
             .internal()

@@ -26,6 +26,7 @@ import org.consulkv.config.definition.Sidecar.SidecarPorts;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.consulkv.registry.local.SavedJson.Heartbeat;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -191,7 +192,8 @@ public final class Registrations {
     }
   }
 
-  /// @param listener receives the id of each check that is deregistered, and must not block
+  /// @param listener receives the id of each check that is deregistered or replaced, and must not
+  ///   block
   public void onCheckRemoved(Consumer<String> listener) {
     onCheckRemoved = listener;
   }
@@ -279,6 +281,7 @@ public final class Registrations {
 
   private void run(LocalCheck check) {
     if (check.definition() != null) {
+      onCheckRemoved.accept(check.id()); // it may replace one
       runners.start(check.definition());
     }
   }
@@ -373,6 +376,18 @@ public final class Registrations {
     if (!runners.heartbeat(checkId, status, output)) {
       return false;
     }
+    saveHeartbeat(checkId, status);
+    return true;
+  }
+
+  /// Reports a [lost presence][PresenceOutput], unless the check was removed or registered again.
+  public void presenceLost(CheckDefinition check) {
+    if (runners.heartbeat(check, CheckStatus.CRITICAL, PresenceOutput.LOST)) {
+      saveHeartbeat(check.id(), CheckStatus.CRITICAL);
+    }
+  }
+
+  private void saveHeartbeat(String checkId, CheckStatus status) {
     if (heartbeats != null) {
       state
           .check(checkId)
@@ -384,7 +399,6 @@ public final class Registrations {
                   check.check().output(),
                   Objects.requireNonNull(check.definition()).ttl()));
     }
-    return true;
   }
 
   /// Registers what the configuration defines and what an earlier process saved; called once.

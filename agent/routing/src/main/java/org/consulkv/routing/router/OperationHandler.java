@@ -115,7 +115,9 @@ public final class OperationHandler {
           RpcException.Reason.REFUSED, Denial.PHRASE + ": the call needs a token");
     }
     // Another datacenter would see a server as the caller, and trust what it claims about its node.
-    if (!frame.options().datacenter().isEmpty() && !declared.isCacheable()) {
+    if (!frame.options().datacenter().isEmpty()
+        && !declared.isCacheable()
+        && !declared.has(Trait.ANY_DATACENTER)) {
       throw new RpcException(RpcException.Reason.REFUSED, "the call cannot leave its datacenter");
     }
     var running = new RunningCall();

@@ -52,6 +52,9 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     COSTLY,
     /// It is an action, but as with a read, a server that is slow to answer it counts as hanging.
     PROMPT,
+    /// A server forwards it to another datacenter for any agent. That datacenter sees the server as
+    /// the caller, so the operation must depend only on its token. Cacheable reads always may.
+    ANY_DATACENTER,
 
     /// It needs no permission, and must also run while no token can be checked.
     IGNORES_TOKEN,

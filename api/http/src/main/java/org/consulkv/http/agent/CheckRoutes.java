@@ -19,7 +19,6 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.Presences;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.registry.local.LocalCheck;
 import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalState;
@@ -34,6 +33,7 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.state.catalog.Check;
+import org.jspecify.annotations.Nullable;
 
 /// The checks of the local agent: `/v1/agent/checks` and `/v1/agent/check/…`.
 public final class CheckRoutes {
@@ -205,8 +205,11 @@ public final class CheckRoutes {
       presences.open(
           request,
           FoldedName.of(id),
-          () -> heartbeat(request, id, status, output),
-          () -> reportLoss(request, id));
+          () -> {
+            CheckDefinition reached = state.check(id).map(LocalCheck::definition).orElse(null);
+            return heartbeat(request, id, status, output)
+                .thenApply(_ -> () -> reportLoss(request, id, reached));
+          });
     } else {
       request.follow(heartbeat(request, id, status, output), _ -> acknowledge(request, id));
     }
@@ -244,13 +247,14 @@ public final class CheckRoutes {
   }
 
   /// The token, or the service of the check, may have changed since the request was opened.
-  private CompletableFuture<?> reportLoss(ApiRequest request, String id) {
+  private CompletableFuture<?> reportLoss(
+      ApiRequest request, String id, @Nullable CheckDefinition reached) {
     var admitted = new CompletableFuture<Boolean>();
     request.authorizeAgain(() -> admitted.complete(true), admitted::completeExceptionally);
     return admitted.thenRun(() -> {
-      if (state.check(id).isPresent()) {
+      if (reached != null && state.check(id).isPresent()) {
         authorize(request, id);
-        boolean _ = registrations.heartbeat(id, CheckStatus.CRITICAL, PresenceOutput.LOST);
+        registrations.presenceLost(reached);
       }
     });
   }

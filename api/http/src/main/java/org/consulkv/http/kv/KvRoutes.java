@@ -3,14 +3,12 @@ package org.consulkv.http.kv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
@@ -22,10 +20,7 @@ import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.http.stream.Presences;
 import org.consulkv.http.stream.RowPolls;
 import org.consulkv.ports.Clock;
-import org.consulkv.ports.PresenceOutput;
-import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Permission;
@@ -40,7 +35,6 @@ import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.kv.PrefixHistory;
 import org.consulkv.server.keyvalue.kv.RollbackPreview;
-import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -78,12 +72,11 @@ public final class KvRoutes {
   private final ReadHandler reading;
   private final Clock clock;
   private final ChangeFeeds changes;
-  private final Cluster cluster;
-  private final Presences presences = new Presences();
+  private final KeyPresences presences;
 
   /// @param clock the one that dates changes, for ages such as `at=5m`
   public KvRoutes(ReadHandler reading, Cluster cluster, Clock clock) {
-    this.cluster = cluster;
+    presences = new KeyPresences(cluster);
     this.clock = clock;
     changes = new ChangeFeeds(reading);
     this.reading = reading;
@@ -365,31 +358,7 @@ public final class KvRoutes {
       request.run(heartbeat, _ -> request.json(json -> json.writeBoolean(true)));
       return;
     }
-    heartbeat.validate();
-
-    String datacenter =
-        request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
-    CallOptions options = CallOptions.of(request.effectiveToken()).in(datacenter);
-    var loss = new KeyCheckOperations.Heartbeat(key, Check.CRITICAL, PresenceOutput.LOST);
-    presences.open(
-        request,
-        new KeyInDatacenter(key, datacenter),
-        () -> cluster.execute(heartbeat, options),
-        () -> cluster.execute(loss, options).exceptionallyCompose(KvRoutes::unlessDeleted));
-  }
-
-  /// @param datacenter empty for this one
-  private record KeyInDatacenter(Key key, String datacenter) {
-    @Override
-    public String toString() {
-      return "key:" + key;
-    }
-  }
-
-  private static CompletableFuture<Void> unlessDeleted(Throwable failure) {
-    return ApiErrors.asApi(failure).kind() == ErrorKind.NOT_FOUND
-        ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(failure);
+    presences.open(request, heartbeat);
   }
 
   private static void renew(ApiRequest request) {

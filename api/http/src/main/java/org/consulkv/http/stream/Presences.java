@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
 /// - no other request for the check is present. So a client can replace its connection, and a new
 ///   process can take over from an old one.
 ///
+/// A request belongs to one [Registration] of its check. When that is removed or replaced, the
+/// request ends with status 404. Until then it neither fails its successor nor keeps it passing.
+///
 /// Threading: thread-safe; guarded by its own lock, which is not held during steps.
 public final class Presences {
   private static final Logger LOG = LoggerFactory.getLogger("agent.http");
@@ -58,8 +61,29 @@ public final class Presences {
     /// Completes with the latest step, and never fails. Guarded by the lock.
     private CompletableFuture<?> lastStep = DONE;
 
-    /// The requests between their two steps. Only steps use it.
-    private int present;
+    /// The number of requests between their two steps, by [Registration#id]. Only steps use it.
+    private final Map<String, Integer> present = new HashMap<>();
+  }
+
+  /// The check that a heartbeat has reached, as opposed to a later one with the same name.
+  public interface Registration {
+    /// Distinguishes it from its successors, unless [#checkRemoved] is called before they get
+    /// requests.
+    default String id() {
+      return "";
+    }
+
+    /// Reports it as critical with [PresenceOutput#LOST], if it still exists and the request's
+    /// token still permits that. Runs on the event loop of the request.
+    CompletableFuture<?> reportLoss();
+
+    /// Watches for its removal, unless [#checkRemoved] reports that. Returns the action that stops
+    /// watching.
+    ///
+    /// @param removed may be called on any thread
+    default Runnable watch(Runnable removed) {
+      return () -> {};
+    }
   }
 
   /// Whether a heartbeat asks for presence.
@@ -74,15 +98,10 @@ public final class Presences {
   ///
   /// @param check identifies the check; its text is logged
   /// @param heartbeat runs on the event loop of the request, and is not kept afterwards
-  /// @param loss reports the check as critical with [PresenceOutput#LOST], if the request's token
-  ///   still permits that; runs on the same event loop
   /// @throws ApiException if another agent has forwarded the request, its `wait` is malformed, or
   ///   its client is short of connections
   public void open(
-      ApiRequest request,
-      Object check,
-      Supplier<CompletableFuture<?>> heartbeat,
-      Supplier<CompletableFuture<?>> loss) {
+      ApiRequest request, Object check, Supplier<CompletableFuture<Registration>> heartbeat) {
     if (request.origin().isPresent()) {
       throw ApiRequest.badRequest("?presence cannot be forwarded to another agent");
     }
@@ -97,25 +116,22 @@ public final class Presences {
     Presence presence;
     synchronized (this) {
       Subject subject = subjects.computeIfAbsent(check, _ -> new Subject());
-      presence = new Presence(request, wait, check, subject, loss);
+      presence = new Presence(request, wait, check, subject);
       subject.requests.add(presence);
     }
     request.exchange().setPending(presence);
     presence.begin(heartbeat);
   }
 
-  /// Ends the requests for a check that no longer exists. Their clients can then register it again,
-  /// and their end does not affect a later check with the same id.
+  /// Ends the requests for a check that was removed or replaced. Their clients can then register it
+  /// again, or open a request for its successor.
   public void checkRemoved(Object check) {
     List<Presence> open;
     synchronized (this) {
       Subject subject = subjects.get(check);
       open = subject == null ? List.of() : List.copyOf(subject.requests);
     }
-    for (Presence presence : open) {
-      presence.loop.execute(
-          () -> presence.end(new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered")));
-    }
+    open.forEach(Presence::removed);
   }
 
   /// One open request.
@@ -128,37 +144,36 @@ public final class Presences {
     private final Duration wait;
     private final Object check;
     private final Subject subject;
-    private final Supplier<CompletableFuture<?>> loss;
     private @Nullable PacedResponse output;
     private @Nullable Future<?> lines;
-    private boolean present;
+    private Runnable stopWatching = () -> {};
+
+    /// Null until the heartbeat has succeeded.
+    private @Nullable Registration registration;
+
     private boolean ended;
 
-    Presence(
-        ApiRequest request,
-        Duration wait,
-        Object check,
-        Subject subject,
-        Supplier<CompletableFuture<?>> loss) {
+    Presence(ApiRequest request, Duration wait, Object check, Subject subject) {
       this.request = request;
       this.wait = wait;
       this.check = check;
       this.subject = subject;
-      this.loss = loss;
       loop = request.exchange().loop();
       format = EventStream.format(request).orElse(EventFormat.NDJSON);
     }
 
     /// A request that has ended while it waited for its turn is skipped, so that a client that
     /// keeps retrying during an outage builds no queue.
-    void begin(Supplier<CompletableFuture<?>> heartbeat) {
-      step(() -> ended ? DONE : heartbeat.get().thenRunAsync(this::established, loop), this::end);
+    void begin(Supplier<CompletableFuture<Registration>> heartbeat) {
+      step(
+          () -> ended ? DONE : heartbeat.get().thenAcceptAsync(this::established, loop), this::end);
     }
 
-    private void established() {
-      present = true;
-      subject.present++;
+    private void established(Registration reached) {
+      registration = reached;
+      subject.present.merge(reached.id(), 1, Integer::sum);
       if (!ended) {
+        stopWatching = reached.watch(this::removed);
         output = EventStream.begin(request, format);
         sendLine();
         long nanos = wait.toNanos();
@@ -177,6 +192,12 @@ public final class Presences {
       if (!ended && output != null && output.isWritable()) {
         output.write(format.heartbeat(""));
       }
+    }
+
+    /// May be called on any thread.
+    void removed() {
+      loop.execute(() ->
+          end(new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered or replaced")));
     }
 
     /// Ends the request from this side, which leaves the status as it is.
@@ -215,6 +236,7 @@ public final class Presences {
         return false;
       }
       ended = true;
+      stopWatching.run();
       if (lines != null) {
         lines.cancel(false);
       }
@@ -223,11 +245,13 @@ public final class Presences {
     }
 
     private CompletableFuture<?> leave(boolean byClient) {
-      if (!present) {
+      if (registration == null) {
         return DONE;
       }
-      subject.present--;
-      return byClient && subject.present == 0 ? loss.get() : DONE;
+      Integer others =
+          subject.present.computeIfPresent(
+              registration.id(), (_, count) -> count == 1 ? null : count - 1);
+      return byClient && others == null ? registration.reportLoss() : DONE;
     }
 
     private void reportFailed(Throwable failure) {

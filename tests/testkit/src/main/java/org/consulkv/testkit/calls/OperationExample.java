@@ -90,6 +90,8 @@ public record OperationExample(
           case "key-checks.heartbeat" ->
               action(
                   "key \"beating\" {policy=\"write\"}", "", 1, "beating", 2, "passing", 3, "note");
+          case "key-checks.ttl-check" ->
+              action("key \"beating\" {policy=\"write\"}", "", 1, "beating");
           case "key-checks.move" -> action(ownNode, "", 1, "former", 2, node);
           case "maintenance.redeem" -> action(ownNode, "", 1, node, 2, "ticket", 4, "error");
           case "members.is-agent" -> action("operator = \"write\"", "", 1, node);

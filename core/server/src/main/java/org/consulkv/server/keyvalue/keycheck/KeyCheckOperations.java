@@ -188,8 +188,48 @@ public final class KeyCheckOperations {
     }
   }
 
+  /// The [id][BoundKey#ownId] of a key's TTL check; empty if it has none. An agent reads it for a
+  /// presence request, so it has the permission and the priority of a heartbeat.
+  public record TtlCheckId(Key key) implements Read<String> {
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return KvPermissions.write(key, false);
+    }
+
+    @Override
+    public ResultFilter<String> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<String> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return state
+          .first(BindingTables.ID, key, context.watches())
+          .map(bound -> state.indexed(bound.index(), bound.hasTtlCheck() ? bound.ownId() : ""))
+          .orElseGet(() -> state.indexed(state.lastIndex(BindingTables.BINDINGS), ""));
+    }
+  }
+
   /// Sets the status of a key's TTL check, and restarts its TTL. It runs on the leader.
-  public record Heartbeat(Key key, String status, String note) implements Action<Void> {
+  ///
+  /// @param checkId the [TtlCheckId] that the key must have; empty for any
+  public record Heartbeat(Key key, String status, String note, String checkId)
+      implements Action<Void> {
+    public Heartbeat(Key key, String status, String note) {
+      this(key, status, note, "");
+    }
+
+    /// The same heartbeat for one check of the key.
+    public Heartbeat onlyFor(String id) {
+      return new Heartbeat(key, status, note, id);
+    }
+
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -223,7 +263,7 @@ public final class KeyCheckOperations {
           context
               .snapshot()
               .first(BindingTables.ID, key, WatchSet.NONE)
-              .filter(BoundKey::hasTtlCheck)
+              .filter(it -> it.hasTtlCheck() && (checkId.isEmpty() || checkId.equals(it.ownId())))
               .orElseThrow(() ->
                   new ApiException(
                       ErrorKind.NOT_FOUND, "The key does not exist or has no TTL check"));
