@@ -185,6 +185,7 @@ record ClusterNode(
       StartRollback rollback) {
     RpcClient rpc = network.client(reloadable::tls);
     rollback.add(rpc::close);
+    cluster.guard(rpc);
     if (config.rpcTls().autoEncrypt().tls()) {
       rpc =
           new AutoEncryptClient(config, dependencies, reloadable.agentTls(), cluster, tokens)

@@ -192,7 +192,13 @@ public final class RunningAgent implements Agent {
       rollback.add(cluster::close);
       Optional<AddressFinder> finder =
           extensions.stream().flatMap(it -> it.addressFinder(given.clock()).stream()).findFirst();
-      cluster.joinConfigured(config, finder, dependencies.timers(), () -> ended.complete(1));
+      Runnable join =
+          () ->
+              cluster.joinConfigured(
+                  config, finder, dependencies.timers(), () -> ended.complete(1));
+      if (!config.role().server()) {
+        join.run(); // auto_encrypt needs a server during the start
+      }
       Consumer<Throwable> fatal =
           failure -> {
             serverFailed(failure);
@@ -201,6 +207,9 @@ public final class RunningAgent implements Agent {
       ClusterNode node =
           ClusterNode.start(
               config, dependencies, network, metrics, cluster, extensions, fatal, rollback);
+      if (config.role().server()) {
+        join.run(); // only now does it know its cluster
+      }
       Runnable removeState =
           node.server()
               .map(server -> MemoryPlan.PROCESS.addState(server.capacity()::used))

@@ -23,11 +23,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLHandshakeException;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcClient.PeerCheck;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +55,15 @@ final class RpcConnection {
   private final @Nullable RpcTls tls;
   private final RpcLimits limits;
   private final Consumer<RpcConnection> ended;
+
+  /// The call of the [PeerCheck]. Until it is answered, the connection is not ready.
+  private final @Nullable RpcCall probe;
+
+  private final CompletableFuture<Optional<String>> checked;
   private final Map<Long, RpcCall> calls = new HashMap<>();
   private @Nullable Channel channel;
   private boolean reached; // the TCP connection was opened
+  private boolean isOpen; // and its TLS handshake has ended
   private boolean ready;
   private boolean closed;
   private String failure = "the connection is closed";
@@ -65,6 +76,7 @@ final class RpcConnection {
   private int idleIntervals;
   private int silentIntervals;
 
+  /// @param check null to send calls as soon as the connection is open
   /// @param ended called on the loop before the calls fail, so that no further calls use this
   ///   connection
   RpcConnection(
@@ -72,13 +84,41 @@ final class RpcConnection {
       EventLoop loop,
       @Nullable RpcTls tls,
       RpcLimits limits,
+      @Nullable PeerCheck check,
       Consumer<RpcConnection> ended) {
     this.to = to;
     this.loop = loop;
     this.tls = tls;
     this.limits = limits;
     this.ended = ended;
+    if (check == null) {
+      probe = null;
+      checked = CompletableFuture.completedFuture(Optional.empty());
+    } else {
+      probe = new RpcCall(to, check.method(), Bytes.EMPTY, check.timeout());
+      checked = probe.handle((answer, error) -> probed(check, answer, error));
+      send(probe);
+    }
     run(this::connect);
+  }
+
+  /// Sends the calls that have waited for the check, or fails them.
+  private Optional<String> probed(PeerCheck check, Bytes answer, @Nullable Throwable error) {
+    Optional<String> reason;
+    if (error == null) {
+      reason = check.refusalReason().apply(answer);
+    } else if (error instanceof RpcException failed && failed.reason() == Reason.REFUSED) {
+      reason = Optional.empty();
+    } else {
+      reason = Optional.of("the server has not identified itself");
+    }
+    reason.ifPresentOrElse(this::close, () -> run(this::sendWaiting));
+    return reason;
+  }
+
+  /// Completes with the reason why the other agent must not be called, if there is one.
+  CompletableFuture<Optional<String>> checked() {
+    return checked;
   }
 
   void send(RpcCall call) {
@@ -89,8 +129,8 @@ final class RpcConnection {
     }
   }
 
-  void close() {
-    run(() -> end("this agent is stopping"));
+  void close(String reason) {
+    run(() -> end(reason));
   }
 
   private void run(Runnable step) {
@@ -166,15 +206,29 @@ final class RpcConnection {
         .addLast(new ResponseHandler());
   }
 
-  /// Sends the calls that were waiting for the connection.
   private void connected() {
     Channel open = channel;
     if (closed || open == null) {
       return;
     }
-    ready = true;
+    isOpen = true;
     failure = "the connection was lost";
     var _ = open.write(Frame.preface(Frame.CALLS), open.voidPromise());
+    if (probe == null) {
+      sendWaiting();
+    } else {
+      write(open, probe);
+      open.flush();
+    }
+  }
+
+  /// Sends the calls that were waiting for the connection.
+  private void sendWaiting() {
+    Channel open = channel;
+    if (closed || open == null) {
+      return;
+    }
+    ready = true;
     new ArrayList<>(calls.values()).forEach(call -> write(open, call));
     open.flush();
   }
@@ -330,7 +384,7 @@ final class RpcConnection {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      if (ready && cause.getCause() instanceof SSLHandshakeException) {
+      if (isOpen && cause.getCause() instanceof SSLHandshakeException) {
         // In TLS 1.3, a server refuses our certificate after our side of the handshake has ended.
         HandshakeFailures.OUTGOING.log(to, cause);
       }

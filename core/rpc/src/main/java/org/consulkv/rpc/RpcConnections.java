@@ -36,6 +36,7 @@ public final class RpcConnections implements RpcClient {
   private final RpcLimits limits;
   private final Predicate<InetSocketAddress> reachable;
   private final Map<Peer, RpcConnection> connections = new ConcurrentHashMap<>();
+  private volatile @Nullable PeerCheck peerCheck;
   private volatile boolean closed;
   private volatile boolean separatesLargeRequests;
 
@@ -174,7 +175,17 @@ public final class RpcConnections implements RpcClient {
   private RpcConnection connect(Peer to) {
     EventLoop loop = loops.next();
     return new RpcConnection(
-        to.address(), loop, tlsFor(to), limits, ended -> connections.remove(to, ended));
+        to.address(), loop, tlsFor(to), limits, peerCheck, ended -> connections.remove(to, ended));
+  }
+
+  @Override
+  public void checkPeers(PeerCheck check) {
+    peerCheck = check;
+  }
+
+  @Override
+  public void disconnect() {
+    connections.values().forEach(open -> open.close("the connection was closed"));
   }
 
   @Override
@@ -190,6 +201,12 @@ public final class RpcConnections implements RpcClient {
     if (!reachable.test(to.address())) {
       throw new RpcException(Reason.UNREACHABLE, "the link is cut");
     }
+    // A stream has a connection of its own, so the shared one stands for it.
+    Optional<String> refusal =
+        peerCheck == null ? Optional.empty() : connectionTo(to).checked().join();
+    if (refusal.isPresent()) {
+      throw new RpcException(Reason.UNREACHABLE, refusal.get());
+    }
     return StreamCall.exchange(to.address(), method, request, tlsFor(to), limits);
   }
 
@@ -199,7 +216,7 @@ public final class RpcConnections implements RpcClient {
     closed = true;
     Iterator<RpcConnection> open = connections.values().iterator();
     while (open.hasNext()) {
-      open.next().close();
+      open.next().close("this agent is stopping");
       open.remove();
     }
     if (ownsLoops) {

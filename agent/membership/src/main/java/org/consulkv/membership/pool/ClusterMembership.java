@@ -1,6 +1,7 @@
 package org.consulkv.membership.pool;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,9 +15,11 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.cluster.JoinConfig;
 import org.consulkv.environment.AgentException;
+import org.consulkv.environment.directory.DataDirectory;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.gossip.swim.Address;
 import org.consulkv.membership.AddressFinder;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.MemberEvent;
@@ -27,8 +30,10 @@ import org.consulkv.membership.event.UserEvent;
 import org.consulkv.membership.pool.KeyringOperations.KeyringReport;
 import org.consulkv.membership.pool.KeyringOperations.KeyringRequest;
 import org.consulkv.membership.pool.MemberEventPublisher.MemberEventLog;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.coordinate.Coordinate;
@@ -42,11 +47,21 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMembership implements AutoCloseable {
   private static final int MAX_JOIN_ERRORS = 8;
 
+  /// How long the members from before a restart wait for an agent of a new `retry_join`.
+  private static final Duration REJOIN_DELAY = Duration.ofSeconds(2);
+
   private final GossipServerDirectory servers;
   private final AgentReleases releases = new AgentReleases();
   private final MemberEventPublisher events;
   private final String datacenter;
+  private final BindingFile file;
+  private final ClusterBinding binding;
   private final Pool lan;
+
+  /// The pool may report events before the constructor has stored it.
+  private final CompletableFuture<Pool> lanStarted = new CompletableFuture<>();
+
+  private volatile Runnable disconnect = () -> {};
   private final Optional<Pool> wan;
   private final List<RetryJoin> retryJoins = new CopyOnWriteArrayList<>();
   private final Optional<WanAutoJoin> wanAutoJoin;
@@ -63,12 +78,22 @@ public final class ClusterMembership implements AutoCloseable {
 
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
-    lan = Pool.start(config, parts, network, metrics, this::onPoolEvent, false);
+    file = BindingFile.of(parts.identity().directory().map(DataDirectory::path), config);
+    binding =
+        new ClusterBinding(
+            config.role().server(),
+            BindingFile.fingerprints(config.join().lan()),
+            file.load(),
+            parts.clock(),
+            new BindingEffects());
+    lan = Pool.start(config, parts, network, metrics, this::onPoolEvent, binding, false);
+    lanStarted.complete(lan);
     boolean inWan = config.role().server() && config.ports().serfWan() > 0;
     try {
       wan =
           inWan
-              ? Optional.of(Pool.start(config, parts, network, metrics, this::onPoolEvent, true))
+              ? Optional.of(
+                  Pool.start(config, parts, network, metrics, this::onPoolEvent, null, true))
               : Optional.empty();
     } catch (AgentException e) {
       lan.close();
@@ -107,6 +132,7 @@ public final class ClusterMembership implements AutoCloseable {
   private void onPoolEvent(PoolEvent event, boolean inWan) {
     if (!inWan) {
       releases.onPoolEvent(event);
+      binding.onPoolEvent(event);
     }
     servers.onPoolEvent(event, inWan);
     events.onPoolEvent(event, inWan);
@@ -219,7 +245,7 @@ public final class ClusterMembership implements AutoCloseable {
 
   private int join(Pool pool, String address, JoinAttempt.KnownMembers known) {
     try {
-      int joined = JoinAttempt.join(pool.await(), List.of(address), known);
+      int joined = attempt(pool, address, known);
       if (joined > 0 && pool.equals(lan)) {
         synchronized (joinErrors) {
           joinErrors.clear();
@@ -237,6 +263,46 @@ public final class ClusterMembership implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// Only `retry_join` skips known members.
+  private int attempt(Pool pool, String address, JoinAttempt.KnownMembers known) {
+    try (ClusterBinding.Join join = binding.startJoin(known == JoinAttempt.KnownMembers.SKIP)) {
+      return JoinAttempt.join(
+          pool.await(), List.of(address), known, pool.equals(lan) ? join::add : _ -> {});
+    }
+  }
+
+  /// Sets the identity of this server's cluster. The server contacts the members from before its
+  /// restart only after the first call.
+  ///
+  /// @param id the id from the cluster's bootstrap; empty if the server has no cluster yet
+  public void setCluster(String id) {
+    binding.assign(id);
+  }
+
+  /// Keeps a client agent's calls from a server of another cluster that listens at the address of
+  /// one of its own. Gossip takes seconds to notice that.
+  public void guard(RpcClient rpc) {
+    rpc.checkPeers(ServerDescriptions.check(binding::refusalReason));
+    disconnect = rpc::disconnect;
+  }
+
+  /// Completes the description of this server, whose tags in the pool follow with a delay. Returns
+  /// empty before [#setCluster], when it would pass for a server without a cluster.
+  Optional<ServerInfo> withOwnCluster(ServerInfo self) {
+    return binding.mayRejoin().isDone()
+        ? MemberTags.server(
+            self.name(),
+            self.address().getAddress(),
+            self.alive(),
+            MemberTags.withCluster(self.tags(), binding.cluster()))
+        : Optional.empty();
+  }
+
+  /// Whether a server belongs to another cluster than this agent.
+  boolean isOfOtherCluster(ServerInfo server) {
+    return binding.isOther(server.tags());
   }
 
   /// The latest errors of joining the LAN pool; empty while another member is alive.
@@ -390,6 +456,9 @@ public final class ClusterMembership implements AutoCloseable {
   /// @throws AgentException if an entry needs a finder, and there is none
   public void joinConfigured(
       AgentConfig config, Optional<AddressFinder> finder, Timers timers, Runnable onGiveUp) {
+    if (!config.role().server()) {
+      timers.after(REJOIN_DELAY, binding::permitRejoin);
+    }
     BooleanSupplier lostServers =
         config.role().server()
             ? null
@@ -435,5 +504,37 @@ public final class ClusterMembership implements AutoCloseable {
     wanAutoJoin.ifPresent(WanAutoJoin::close);
     wan.ifPresent(Pool::close);
     lan.close();
+    file.close();
+  }
+
+  private final class BindingEffects implements ClusterBinding.Effects {
+    @Override
+    public void clusterChanged() {
+      AsyncErrors.report(lanStarted.thenAccept(pool -> pool.announceCluster(binding::cluster)));
+    }
+
+    @Override
+    public void moved() {
+      disconnect.run();
+    }
+
+    @Override
+    public void save(BindingFile.Content content) {
+      file.save(content);
+    }
+
+    @Override
+    public void exchangeState(Address server) {
+      running().ifPresent(pool -> pool.exchangeState(server));
+    }
+
+    @Override
+    public void replaced(String server) {
+      running().ifPresent(pool -> pool.announceFailed(server));
+    }
+
+    private Optional<GossipPool> running() {
+      return lanStarted.isDone() ? lanStarted.join().running() : Optional.empty();
+    }
   }
 }

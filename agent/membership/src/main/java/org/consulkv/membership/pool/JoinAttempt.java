@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.environment.AgentException;
 import org.consulkv.gossip.net.GossipPool;
@@ -36,12 +37,15 @@ final class JoinAttempt {
 
   /// Joins all agents that can be reached.
   ///
+  /// @param resolved receives the address of each agent before any is contacted
   /// @return their number, without this agent itself
   /// @throws AgentException if there are none, with the reason for each address
-  static int join(GossipPool pool, List<String> addresses, KnownMembers known) {
+  static int join(
+      GossipPool pool, List<String> addresses, KnownMembers known, Consumer<Address> resolved) {
     JoinAttempt attempt = new JoinAttempt(pool, known);
     Set<Address> all = attempt.resolve(addresses);
     boolean self = all.remove(pool.address());
+    all.forEach(resolved);
     all.forEach(attempt::join);
     if (attempt.joined == 0 && !self) {
       throw new AgentException(attempt.message());

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
@@ -39,6 +40,11 @@ public final class MemberTags {
 
   /// The version of the protocol on the server port. The releases 1.x lack this tag.
   private static final String PROTOCOL = "ckv_vsn";
+
+  /// The id of the cluster that the member belongs to; see [ClusterBinding].
+  private static final String CLUSTER = "ckv_id";
+
+  private static final Pattern CLUSTER_ID = Pattern.compile("[\\w-]{1,64}");
 
   private MemberTags() {}
 
@@ -101,6 +107,19 @@ public final class MemberTags {
     return changed;
   }
 
+  /// Sets the id of a member's cluster; an empty one removes it.
+  static SortedMap<String, String> withCluster(Map<String, String> tags, String cluster) {
+    SortedMap<String, String> changed = new TreeMap<>(tags);
+    changed.compute(CLUSTER, (_, _) -> cluster.isEmpty() ? null : cluster);
+    return changed;
+  }
+
+  /// The id of a member's cluster; empty if it has none yet, or runs Consul or release 2.0.
+  static String cluster(Map<String, String> tags) {
+    String id = tags.getOrDefault(CLUSTER, "");
+    return CLUSTER_ID.matcher(id).matches() ? id : "";
+  }
+
   /// A server's mode for the agents of Consul; empty if it does not speak their protocol.
   public static String takeover(Map<String, String> tags) {
     return tags.getOrDefault(TAKEOVER, "");
@@ -127,6 +146,7 @@ public final class MemberTags {
     shown.remove(RELEASE);
     shown.remove(PROTOCOL);
     shown.remove(TAKEOVER);
+    shown.remove(CLUSTER);
     return shown;
   }
 

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
@@ -48,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One of this agent's gossip pools, which starts in the background.
 ///
-/// Threading: thread-safe.
+/// Threading: thread-safe; the tags are guarded by its own lock.
 final class Pool implements AutoCloseable {
   /// Limits the pings for one node. A further spelling counts as a member that does not answer.
   private static final int MAX_SPELLINGS = 4;
@@ -58,6 +60,7 @@ final class Pool implements AutoCloseable {
   private final Member self;
   private final boolean encrypted;
   private final CompletableFuture<GossipPool> started;
+  private Map<String, String> tags;
 
   private Pool(
       String label,
@@ -70,11 +73,13 @@ final class Pool implements AutoCloseable {
     this.config = config;
     this.self = self;
     this.started = started;
+    tags = config.tags();
   }
 
   /// Starts the pool in the background; [#await] reports errors.
   ///
   /// @param onEvent receives the pool's events on the gossip loop, and whether it is the WAN pool
+  /// @param binding null for the WAN pool, which has the servers of many clusters
   /// @throws AgentException if the stored gossip keys cannot be read
   static Pool start(
       AgentConfig config,
@@ -82,6 +87,7 @@ final class Pool implements AutoCloseable {
       AgentNetwork sockets,
       Metrics metrics,
       BiConsumer<PoolEvent, Boolean> onEvent,
+      @Nullable ClusterBinding binding,
       boolean inWan) {
     String network = inWan ? "wan" : "lan";
     PoolMetrics meters = new PoolMetrics(metrics, network);
@@ -93,9 +99,11 @@ final class Pool implements AutoCloseable {
             sockets,
             PoolSettings.of(
                 config,
-                parts.identity().nodeId(),
+                MemberTags.withCluster(
+                    MemberTags.of(config, parts.identity().nodeId(), inWan),
+                    binding == null ? "" : binding.cluster()),
                 directory,
-                new PoolAdmission(config, inWan),
+                new PoolAdmission(config, inWan, binding),
                 inWan),
             keys.load(config.gossip().encrypt().key()),
             new SystemClock(), // must agree with the timers of the pool's event loop
@@ -240,7 +248,24 @@ final class Pool implements AutoCloseable {
 
   /// Changes this server's tags for the agents of Consul.
   void announceTakeover(String mode, boolean visible) {
-    await().setTags(MemberTags.withTakeover(config.tags(), mode, visible));
+    changeTags(await(), old -> MemberTags.withTakeover(old, mode, visible));
+  }
+
+  /// Sets the id of this agent's cluster in its tags, once the pool has started.
+  ///
+  /// @param cluster is asked at that time, so that the latest id wins
+  void announceCluster(Supplier<String> cluster) {
+    var _ =
+        started.thenAccept(
+            pool -> changeTags(pool, old -> MemberTags.withCluster(old, cluster.get())));
+  }
+
+  private synchronized void changeTags(GossipPool pool, UnaryOperator<Map<String, String>> change) {
+    Map<String, String> changed = change.apply(tags);
+    if (!changed.equals(tags)) {
+      tags = changed;
+      pool.setTags(changed);
+    }
   }
 
   /// Sends an event to all members, once the pool has started.

@@ -3,6 +3,7 @@ package org.consulkv.membership.pool;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.cluster.GossipConfig;
@@ -42,7 +43,7 @@ final class PoolSettings {
   /// @param directory for the pool's snapshot file; empty in dev mode
   static PoolConfig of(
       AgentConfig config,
-      String nodeId,
+      Map<String, String> tags,
       Optional<Path> directory,
       MemberAdmission admission,
       boolean wan) {
@@ -57,7 +58,7 @@ final class PoolSettings {
         name(config, wan),
         new InetSocketAddress(host, port),
         advertised(config, wan),
-        MemberTags.of(config, nodeId, wan),
+        tags,
         VERSIONS,
         true,
         new EncryptionMode(

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.membership.ServerInfo;
@@ -25,6 +26,9 @@ import org.consulkv.ports.rpc.RpcMethods;
 final class ServerDescriptions {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// Includes the time to connect. The calls behind the check have their own timeouts.
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
   private ServerDescriptions() {}
 
@@ -43,6 +47,20 @@ final class ServerDescriptions {
   static CompletableFuture<ServerInfo> request(RpcClient rpc, InetSocketAddress server) {
     return rpc.call(server, DESCRIBE.name(), Bytes.EMPTY, TIMEOUT)
         .thenApply(ServerDescriptions::decode);
+  }
+
+  /// Asks each server that an agent connects to for its description.
+  static RpcClient.PeerCheck check(Function<ServerInfo, Optional<String>> refusalReason) {
+    return new RpcClient.PeerCheck(
+        DESCRIBE.name(),
+        CHECK_TIMEOUT,
+        answer -> {
+          try {
+            return refusalReason.apply(decode(answer));
+          } catch (RpcException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   private static Bytes encode(ServerInfo server) {

@@ -27,6 +27,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,7 +123,8 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   public static VerifiedServers start(
       ClusterMembership cluster, AgentDependencies parts, RpcClient rpc, RpcMethods methods) {
     VerifiedServers servers = start(cluster, parts, rpc, true);
-    ServerDescriptions.addMethod(methods.openTo(CallerRole.AGENT), servers::own);
+    ServerDescriptions.addMethod(
+        methods.openTo(CallerRole.AGENT), () -> servers.own().flatMap(cluster::withOwnCluster));
     return servers;
   }
 
@@ -139,11 +141,20 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
     return new VerifiedServers(
         self,
         cluster.servers(),
-        address -> ServerDescriptions.request(rpc, address),
+        address ->
+            ServerDescriptions.request(rpc, address)
+                .thenApply(answer -> requireOwn(cluster, answer)),
         parts.reachable(),
         parts.clock(),
         parts.timers(),
         parts.randomSource());
+  }
+
+  private static ServerInfo requireOwn(ClusterMembership cluster, ServerInfo server) {
+    if (cluster.isOfOtherCluster(server)) {
+      throw new RpcException(RpcException.Reason.REFUSED, "the server is of another cluster");
+    }
+    return server;
   }
 
   /// The pool's entry for this agent is trusted, because no other member can change it.

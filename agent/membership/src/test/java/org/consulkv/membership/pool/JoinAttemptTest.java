@@ -56,7 +56,8 @@ class JoinAttemptTest {
 
   @Test
   void onlyAnnouncesItselfToAKnownMember() {
-    assertThat(JoinAttempt.join(client, addresses(first, second), KnownMembers.SKIP)).isEqualTo(2);
+    assertThat(JoinAttempt.join(client, addresses(first, second), KnownMembers.SKIP, _ -> {}))
+        .isEqualTo(2);
 
     assertThat(names(client)).containsExactlyInAnyOrder("client", "first", "second");
     awaitMember(second, "client");
@@ -110,7 +111,7 @@ class JoinAttemptTest {
   }
 
   private static void join(GossipPool pool, KnownMembers known, GossipPool... others) {
-    assertThat(JoinAttempt.join(pool, addresses(others), known)).isEqualTo(others.length);
+    assertThat(JoinAttempt.join(pool, addresses(others), known, _ -> {})).isEqualTo(others.length);
   }
 
   private static List<String> addresses(GossipPool... pools) {

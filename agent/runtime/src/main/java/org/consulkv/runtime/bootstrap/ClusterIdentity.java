@@ -51,6 +51,11 @@ record ClusterIdentity(List<String> ids) {
     return ids.isEmpty();
   }
 
+  /// The oldest id, which a recovery keeps; empty for [#NONE].
+  String origin() {
+    return isNone() ? "" : ids.getFirst();
+  }
+
   /// Whether the cluster was ever recovered.
   boolean isRecovered() {
     return ids.size() > 1;

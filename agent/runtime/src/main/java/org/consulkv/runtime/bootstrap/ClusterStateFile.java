@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.MirroredFile;
@@ -21,6 +22,7 @@ import org.consulkv.ports.LogStatus.Peer;
 /// Threading: guarded by its own lock.
 public final class ClusterStateFile {
   private final Optional<Path> path;
+  private Consumer<String> onOrigin = _ -> {};
   private volatile Content content = new Content(ClusterIdentity.NONE, Stage.SETTLED, "");
 
   /// The step of bootstrap or recovery at which the file was written.
@@ -93,6 +95,13 @@ public final class ClusterStateFile {
   /// The cluster's identity as text; empty for a server without a cluster.
   public String cluster() {
     return content.identity().toString();
+  }
+
+  /// Reports the id from the cluster's bootstrap, now and after each change; empty without a
+  /// cluster. The listener must not block.
+  public synchronized void watchOrigin(Consumer<String> listener) {
+    onOrigin = listener;
+    listener.accept(content.identity().origin());
   }
 
   ClusterIdentity identity() {
@@ -173,6 +182,7 @@ public final class ClusterStateFile {
     Content next = new Content(identity, stage, other);
     path.ifPresent(file -> store(file, next.line()));
     content = next;
+    onOrigin.accept(identity.origin());
   }
 
   private static void store(Path path, String text) {

@@ -144,6 +144,7 @@ public record ServerNode(
             rpc,
             meters);
     rollback.add(log::close);
+    log.file().watchOrigin(cluster::setCluster);
     ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
     LanMembers pool =
         new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());

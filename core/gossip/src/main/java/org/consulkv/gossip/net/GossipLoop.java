@@ -5,13 +5,16 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.coordinate.Coordinate;
@@ -58,6 +61,7 @@ final class GossipLoop {
   private final Serf serf;
   private final String name;
   private final JoinCheck joinCheck;
+  private final PoolConfig.MemberAdmission admission;
   private final Duration pingTimeout;
   private final Clock clock;
   private final MessageCodec codec;
@@ -68,6 +72,11 @@ final class GossipLoop {
   private final CompletableFuture<Boolean> left = new CompletableFuture<>();
   private final PublishedMembers members = new PublishedMembers();
   private final RecentAnswer recentAnswer = new RecentAnswer();
+
+  /// The members of the pool that this member has moved away from. They get no answer, so that they
+  /// notice its absence, and their gossip does not reach the new pool.
+  private final Set<Address> abandoned = new HashSet<>();
+
   private @Nullable UdpPackets packets;
   private @Nullable StreamExchanges exchanges;
   private @Nullable ScheduledFuture<?> wake;
@@ -92,6 +101,7 @@ final class GossipLoop {
     this.loop = loop;
     this.serf = serf;
     name = config.name();
+    admission = config.admission();
     joinCheck = new JoinCheck(serf, config.admission(), this::answers);
     pingTimeout = Durations.multiply(config.serf().swim().probeTimeout(), 2);
     this.clock = clock;
@@ -209,15 +219,7 @@ final class GossipLoop {
               });
         }
       }
-      case SerfEffect.ExchangeState(var with) ->
-          exchangeState(with, false, false)
-              .exceptionally(e -> {
-                LOG.atDebug()
-                    .addKeyValue("address", with)
-                    .addKeyValue("error", reason(e))
-                    .log("memberlist: push/pull failed");
-                return null;
-              });
+      case SerfEffect.ExchangeState(var with) -> exchangeInBackground(with);
       case SerfEffect.EventOccurred(var event) -> onPoolEvent(event);
       case SerfEffect.Acked(var handle, var from) -> query(handle).ifPresent(q -> q.acked(from));
       case SerfEffect.Answered(var handle, var from, var payload) ->
@@ -238,6 +240,38 @@ final class GossipLoop {
       case SerfEffect.LeftPool _ -> left.complete(true);
       case SerfEffect.Conflict(var known, var other) -> logConflict(known, other);
     }
+  }
+
+  void exchangeInBackground(Address with) {
+    exchangeState(with, false, false)
+        .exceptionally(e -> {
+          LOG.atDebug()
+              .addKeyValue("address", with)
+              .addKeyValue("error", reason(e))
+              .log("memberlist: push/pull failed");
+          return null;
+        });
+  }
+
+  /// Handles a UDP packet.
+  void receive(Address from, List<SwimMessage> messages) {
+    if (!abandoned.contains(from)) {
+      step(new SerfInput.Received(from, messages));
+    }
+  }
+
+  /// Stops answering those of the members from before a restart that are not in the present pool.
+  void abandon(Map<String, Address> former) {
+    Set<Address> present =
+        serf.state().stream().map(it -> it.node().address()).collect(Collectors.toSet());
+    former.forEach((member, address) -> {
+      if (!present.contains(address)) {
+        abandoned.add(address);
+      }
+      if (snapshot != null && serf.find(member).isEmpty()) {
+        snapshot.add("not-alive: " + member);
+      }
+    });
   }
 
   private void logConflict(Node known, Node other) {
@@ -313,6 +347,9 @@ final class GossipLoop {
               "serf: another member has the same node name, and the majority of members knows that"
                   + " one; configure a unique node_name");
     }
+    if (event instanceof PoolEvent.Joined(var member)) {
+      abandoned.remove(member.address());
+    }
     listener.onPoolEvent(event);
   }
 
@@ -338,7 +375,7 @@ final class GossipLoop {
         .thenCompose(answer -> {
           metrics.duration(SwimMetrics.TimerName.PUSH_PULL, clock.nanos() - startNanos);
           return switch (answer) {
-            case State other -> merge(other, join, ignoreOld);
+            case State other -> merge(other, with, join, ignoreOld);
             case Refused(var reason) -> throw new IllegalStateException(reason);
             default -> throw new IllegalStateException("unexpected type of answer");
           };
@@ -346,15 +383,45 @@ final class GossipLoop {
   }
 
   /// Merges the state of another member. The future fails with the reason if it is refused.
-  private CompletableFuture<Void> merge(State other, boolean join, boolean ignoreOld) {
+  ///
+  /// @param contacted null if the other member has started the exchange
+  private CompletableFuture<Void> merge(
+      State other, @Nullable Address contacted, boolean join, boolean ignoreOld) {
     return joinCheck
         .refusalReason(other.nodes(), join)
-        .thenAccept(refusal -> {
-          if (refusal.isPresent()) {
-            throw new IllegalStateException(refusal.get());
+        .thenCompose(refusal ->
+            refusal.isPresent()
+                ? CompletableFuture.completedFuture(new StateOffer.Refuse(refusal.get()))
+                : admission.review(offer(other, contacted)))
+        .thenAccept(verdict -> {
+          switch (verdict) {
+            case StateOffer.Refuse(var reason) -> throw new IllegalStateException(reason);
+            case StateOffer.Move _ -> forgetOthers();
+            case StateOffer.Merge _ -> {}
           }
-          step(new SerfInput.StateReceived(other.nodes(), other.delegateState(), ignoreOld));
+          boolean skipsOld = ignoreOld || verdict instanceof StateOffer.Move;
+          step(new SerfInput.StateReceived(other.nodes(), other.delegateState(), skipsOld));
         });
+  }
+
+  private StateOffer offer(State other, @Nullable Address contacted) {
+    return new StateOffer(
+        JoinCheck.alive(other.nodes()),
+        contacted,
+        contacted == null
+            && other.join()
+            && other.nodes().stream().noneMatch(it -> it.node().name().equals(name)),
+        joinCheck::isKnown,
+        (member, address) -> ping(member, address).handle((_, failure) -> failure == null));
+  }
+
+  private void forgetOthers() {
+    abandoned.clear();
+    serf.members().stream()
+        .filter(member -> !member.name().equals(name))
+        .forEach(member -> abandoned.add(member.address()));
+    recentAnswer.clear();
+    step(new SerfInput.ForgetOthers());
   }
 
   /// The message of the failure that made a future fail.
@@ -391,7 +458,7 @@ final class GossipLoop {
         Bytes own = encodedState();
         // The other member rejects this one's state for the same reason, and reports it to its
         // operator.
-        merge(other, other.join(), false)
+        merge(other, null, other.join(), false)
             .exceptionally(e -> {
               LOG.atWarn()
                   .addKeyValue("error", reason(e))
@@ -401,6 +468,7 @@ final class GossipLoop {
             });
         yield Optional.of(own);
       }
+      case Probe(var ping) when abandoned.contains(ping.source()) -> Optional.empty();
       case Probe(var ping) ->
           ping.node().isEmpty() || ping.node().equals(name)
               ? Optional.of(

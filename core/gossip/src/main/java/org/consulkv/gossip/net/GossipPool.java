@@ -135,7 +135,7 @@ public final class GossipPool implements AutoCloseable {
           new Swim.Dependencies(
               Delegate.NONE,
               SwimCodec::size,
-              node -> config.admission().refusalReason(node).isEmpty(),
+              config.admission()::admits,
               config.admission()::id,
               (int)
                   Math.max(Swim.Dependencies.MIN_MEMBERS, HeapShare.MEMBERS.bytes() / MEMBER_BYTES),
@@ -178,8 +178,26 @@ public final class GossipPool implements AutoCloseable {
       known.remove(config.name());
       known.values().remove(address);
     }
-    PoolJoin.rejoin(loop, known, randomSource).thenAccept(rejoined::complete);
+    config
+        .admission()
+        .mayRejoin()
+        .thenComposeAsync(permitted -> rejoin(permitted, known, randomSource), eventLoop)
+        .thenAccept(rejoined::complete);
     return true;
+  }
+
+  private CompletableFuture<Boolean> rejoin(
+      boolean permitted, Map<String, Address> known, RandomSource randomSource) {
+    if (permitted) {
+      return PoolJoin.rejoin(loop, known, randomSource);
+    }
+    loop.abandon(known);
+    return CompletableFuture.completedFuture(false);
+  }
+
+  /// Exchanges state with a member in the background, ahead of the periodic exchange.
+  public void exchangeState(Address with) {
+    eventLoop.execute(() -> loop.exchangeInBackground(with));
   }
 
   /// Completes when the attempt to rejoin has ended: with true if a member from before the restart

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.wire.StreamMessage;
@@ -50,7 +49,7 @@ record GossipSockets(UdpPackets packets, StreamExchanges exchanges) {
 
     private void received(Address from, List<SwimMessage> messages) {
       if (loop != null) {
-        loop.step(new SerfInput.Received(from, messages));
+        loop.receive(from, messages);
       }
     }
 

@@ -74,7 +74,7 @@ final class JoinCheck {
   }
 
   /// Whether a member with the same description was admitted before.
-  private boolean isKnown(Node node) {
+  boolean isKnown(Node node) {
     return serf.findRecord(node.name()).filter(known -> known.node().equals(node)).isPresent();
   }
 
@@ -93,7 +93,7 @@ final class JoinCheck {
             answers.apply(known), (one, other) -> Optional.of(reason).filter(_ -> one && other));
   }
 
-  private static List<Node> alive(List<NodeRecord> records) {
+  static List<Node> alive(List<NodeRecord> records) {
     return records.stream()
         .filter(record -> record.state() == NodeState.ALIVE)
         .map(NodeRecord::node)

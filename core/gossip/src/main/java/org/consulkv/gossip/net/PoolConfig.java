@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.serf.SerfConfig;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
@@ -59,6 +60,23 @@ public record PoolConfig(
     /// Returns why the member may not belong to the pool; empty if it may. A state exchange with a
     /// pool that has such a member fails for this reason.
     Optional<String> refusalReason(Node node);
+
+    /// Whether gossip about this member is applied.
+    default boolean admits(Node node) {
+      return refusalReason(node).isEmpty();
+    }
+
+    /// Decides about the state of another member as a whole. The future must complete on the gossip
+    /// loop, as those of [StateOffer#answers] do.
+    default CompletableFuture<StateOffer.Verdict> review(StateOffer offer) {
+      return CompletableFuture.completedFuture(new StateOffer.Merge());
+    }
+
+    /// Completes when the members from before a restart may be contacted. With false, they belong
+    /// to a pool that this member has moved away from.
+    default CompletableFuture<Boolean> mayRejoin() {
+      return CompletableFuture.completedFuture(true);
+    }
 
     /// Returns the id that only one living member may have; empty if the member has none.
     default String id(Node node) {

@@ -257,6 +257,11 @@ final class Members {
     }
   }
 
+  /// Removes all members that are gone.
+  void reapAll() {
+    new ArrayList<>(gone).forEach(this::reap);
+  }
+
   private void reap(Entry entry) {
     byName.remove(entry.member.name());
     gone.remove(entry);

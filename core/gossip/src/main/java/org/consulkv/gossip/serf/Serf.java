@@ -109,6 +109,10 @@ public final class Serf {
       case TagsChanged(var tags) -> updateTags(tags);
       case SerfInput.AnnounceSelf _ -> stepSwim(new SwimInput.AnnounceSelf());
       case SerfInput.AnnounceFailed(var name) -> stepSwim(new SwimInput.AnnounceFailed(name));
+      case SerfInput.ForgetOthers _ -> {
+        stepSwim(new SwimInput.ForgetOthers());
+        members.reapAll();
+      }
       case FireEvent(var name, var payload, var coalesce) ->
           dispatcher.originate(new UserEvent(events.time(), name, payload, coalesce));
       case StartQuery(var handle, var name, var payload, var options) ->

@@ -44,6 +44,9 @@ public sealed interface SerfInput {
   /// Declare a member failed without waiting for the failure detector.
   record AnnounceFailed(String name) implements SerfInput {}
 
+  /// Remove all other members without notifying them, because this member moves to another pool.
+  record ForgetOthers() implements SerfInput {}
+
   /// Broadcast a user event; [Serf#requireEventFits] checks its length beforehand.
   record FireEvent(String name, Bytes payload, boolean coalesce) implements SerfInput {}
 

@@ -124,6 +124,13 @@ public final class BroadcastQueue<M> {
     return takenBytes;
   }
 
+  /// Drops all messages.
+  void clear() {
+    while (size > 0) {
+      dropMostTransmitted();
+    }
+  }
+
   public int size() {
     return size;
   }

@@ -127,6 +127,19 @@ final class MembershipUpdates {
     }
   }
 
+  /// Removes all other members. Nothing is broadcast: they have not failed.
+  void forgetOthers() {
+    for (NodeRecord member : context.memberList.records()) {
+      MemberEntry entry = context.memberList.find(member.node().name());
+      if (entry != null && !entry.isGone() && !context.isSelf(entry)) {
+        entry.setState(NodeState.DEAD, entry.incarnation(), context.nowNanos());
+        context.emit(new MemberGone(entry.node(), false));
+      }
+    }
+    context.memberList.startRound(entry -> !context.isSelf(entry));
+    context.updates.clear();
+  }
+
   void leave() {
     leaving = true;
     receive(new Dead(self().incarnation(), context.self, context.self));

@@ -99,6 +99,7 @@ public final class Swim {
       }
       case SwimInput.AnnounceSelf _ -> updates.announceSelf();
       case SwimInput.AnnounceFailed(var name) -> updates.announceFailed(name);
+      case SwimInput.ForgetOthers _ -> updates.forgetOthers();
       case Leave _ -> updates.leave();
     }
     resumeGossip();

@@ -30,6 +30,9 @@ public sealed interface SwimInput {
   /// gossip. If the member runs, it refutes that.
   record AnnounceFailed(String name) implements SwimInput {}
 
+  /// This member moves to another pool, and removes all others from its list.
+  record ForgetOthers() implements SwimInput {}
+
   /// This member leaves the pool.
   record Leave() implements SwimInput {}
 }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 
 /// Calls other agents. All calls to an address share a connection, which is opened on first use.
@@ -36,6 +38,21 @@ public interface RpcClient extends AutoCloseable {
   default RpcClient in(String datacenter) {
     return this;
   }
+
+  /// Makes one call on each new connection before all others, which fail as unsent if it gets no
+  /// answer, or one that shows the wrong agent at the address. An agent that refuses the call
+  /// passes.
+  default void checkPeers(PeerCheck check) {}
+
+  /// Closes the open connections, whose calls fail. Further calls open new ones.
+  default void disconnect() {}
+
+  /// A call without a request that identifies the agent at an address.
+  ///
+  /// @param refusalReason returns why the agent that gave an answer must not be called. It must not
+  ///   block or throw
+  record PeerCheck(
+      String method, Duration timeout, Function<Bytes, Optional<String>> refusalReason) {}
 
   @Override
   void close();
