@@ -14,6 +14,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.membership.pool.MemberTags;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
@@ -51,6 +52,7 @@ import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.server.ServerNode;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -159,6 +161,10 @@ record ClusterNode(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
 
+    server
+        .capability(Replication.class)
+        .detectOlderServers(
+            () -> node.servers().anyMatch(it -> MemberTags.runsRelease20(it.tags())));
     AclReplication.start(server, operations, tokens, dependencies.timers());
     server.failOverTo(QueryFailover.through(operations, cluster::datacenters));
     return new ClusterNode(

@@ -50,6 +50,7 @@ import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.operation.Capabilities;
@@ -202,7 +203,9 @@ public final class Server implements AutoCloseable {
             config.thresholds(),
             config.datacenter());
 
-    var aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());
+    var replication = new Replication(config.datacenter(), context.primaryDatacenter());
+    var aclReplicator =
+        new AclReplicator(writes, store::snapshot, replication, clock, timers, config.acl());
     var aclMaintenance =
         new AclMaintenance(writes, store::snapshot, clock, timers, randomSource, config.acl());
     var snapshots =
@@ -302,6 +305,7 @@ public final class Server implements AutoCloseable {
         .provide(CoordinateBatcher.class, coordinates)
         .provide(PreparedQueries.class, queries)
         .provide(AclResolver.class, aclResolver)
+        .provide(Replication.class, replication)
         .provide(AclReplicator.class, aclReplicator)
         .provide(BootstrapReservation.class, new BootstrapReservation())
         .provide(SnapshotOperations.class, snapshots)

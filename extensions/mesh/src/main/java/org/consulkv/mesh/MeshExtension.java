@@ -24,6 +24,7 @@ import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -94,11 +95,13 @@ public final class MeshExtension implements ApiExtension {
     var started =
         new ConfigReplicator(
             server.localReplica(),
+            server.capability(Replication.class),
             agent.cluster().readerOf(agent.config().node().primaryDatacenter()),
             () -> agent.tokens().secret(AgentTokens.Kind.REPLICATION),
             timers,
             Thread::startVirtualThread);
     started.start();
+    server.onLeadership(_ -> started.wake());
     Metrics metrics = agent.metrics();
     metrics.gauge(
         GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_STATUS, () -> started.isHealthy() ? 1 : 0);

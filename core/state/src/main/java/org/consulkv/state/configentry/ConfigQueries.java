@@ -9,6 +9,10 @@ import org.consulkv.state.radix.WatchSet;
 
 /// Queries on configuration entries. All report the table's index.
 public final class ConfigQueries {
+  /// The kind of the entries that record a complete replication from the primary datacenter. They
+  /// belong to one datacenter, and no API shows them.
+  public static final String MARKER = "replication-marker";
+
   private ConfigQueries() {}
 
   /// `GET /v1/config/:kind/:name`.
@@ -31,9 +35,12 @@ public final class ConfigQueries {
         view.prefix(ConfigTable.ID, Index.nameKey(kind), watches).toList());
   }
 
-  /// The entries of all kinds.
+  /// The entries of all kinds except [#MARKER].
   public static Indexed<List<ConfigEntry>> all(StateView view, WatchSet watches) {
     return view.indexed(
-        view.lastIndex(ConfigTable.TABLE), view.everything(ConfigTable.ID, watches).toList());
+        view.lastIndex(ConfigTable.TABLE),
+        view.everything(ConfigTable.ID, watches).toList().stream()
+            .filter(entry -> !entry.kind().equals(MARKER))
+            .toList());
   }
 }

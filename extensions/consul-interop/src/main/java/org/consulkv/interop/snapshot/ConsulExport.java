@@ -31,7 +31,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.coordinate.CoordinateTable;
@@ -110,7 +110,7 @@ public final class ConsulExport {
       if (minor < OLDEST) {
         throw new ApiException(ErrorKind.CONFLICT, "releases of Consul before 1.7 are unsupported");
       }
-      for (ConfigEntry entry : state.rows(ConfigTable.TABLE).toList()) {
+      for (ConfigEntry entry : ConfigQueries.all(state, WatchSet.NONE).value()) {
         if (!knows(entry.kind()) && !ConfigRecords.hasOnlyPlainIntentions(entry)) {
           throw new ApiException(
               ErrorKind.CONFLICT,
@@ -297,7 +297,7 @@ public final class ConsulExport {
       indexes.put(AuthorityRecords.SERIAL_INDEX, state.index());
     }
     boolean intentionEntries = false;
-    for (ConfigEntry entry : state.rows(ConfigTable.TABLE).toList()) {
+    for (ConfigEntry entry : ConfigQueries.all(state, WatchSet.NONE).value()) {
       if (servers.knows(entry.kind())) {
         record(RecordType.CONFIG_ENTRY, ConfigRecords.write(entry));
         intentionEntries |= entry.kind().equals(ConfigEntry.SERVICE_INTENTIONS);

@@ -20,7 +20,8 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// Reports the settings that Consul 1.`minor` loses when it restores an export. Each is a lost
 /// protection unless [DroppedFields] lists it as harmless.
@@ -36,7 +37,7 @@ record ExportLosses(Snapshot state, int minor, ConversionReport report) {
   private static final int TLS_MODE_SINCE = 16;
 
   void addAll() {
-    for (ConfigEntry entry : state.rows(ConfigTable.TABLE).toList()) {
+    for (ConfigEntry entry : ConfigQueries.all(state, WatchSet.NONE).value()) {
       NewerFields.of(entry, minor)
           .forEach(field -> add(field.name(), field.path() + " of " + entry.kind(), entry.name()));
     }

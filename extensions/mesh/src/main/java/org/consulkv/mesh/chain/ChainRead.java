@@ -2,6 +2,7 @@ package org.consulkv.mesh.chain;
 
 import org.consulkv.mesh.ca.CaOperations;
 import org.consulkv.mesh.chain.ChainCompiler.Compiled;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
@@ -15,7 +16,8 @@ import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.radix.WatchSet;
 
 /// Compiles the discovery chain of a service. The certificate authority must exist.
-public record ChainRead(ChainCompiler.Request request) implements CachedRead<Compiled> {
+public record ChainRead(ChainCompiler.Request request)
+    implements CachedRead<Compiled>, ConfigRead<Compiled> {
   private static final ResultFilter<Compiled> READABLE =
       ResultFilter.of(
           (caller, compiled) -> {

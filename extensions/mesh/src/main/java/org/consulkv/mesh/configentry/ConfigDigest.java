@@ -64,6 +64,17 @@ public record ConfigDigest(List<Entry> entries) {
     return new Replicate(written, deleted);
   }
 
+  /// Whether no changes were left out of a result of [#changesTo].
+  static boolean isLastBatch(Replicate batch) {
+    long written =
+        batch.written().stream().mapToLong(it -> it.data().encoded().length + size(it.key())).sum();
+    long deleted =
+        batch.deleted().stream()
+            .mapToLong(it -> size(new ConfigEntry.Key(it.kind(), it.name())))
+            .sum();
+    return written + deleted < BATCH_BYTES;
+  }
+
   private static int size(ConfigEntry.Key key) {
     return Bytes.utf8(key.kind() + key.name()).length();
   }

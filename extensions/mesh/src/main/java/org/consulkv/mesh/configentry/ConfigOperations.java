@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
@@ -133,7 +133,7 @@ public final class ConfigOperations {
   }
 
   /// One entry, or none.
-  public record Get(String kind, String name) implements Read<Optional<ConfigEntry>> {
+  public record Get(String kind, String name) implements ConfigRead<Optional<ConfigEntry>> {
     @Override
     public void validate() {
       requireKindOrNone(kind);
@@ -157,7 +157,7 @@ public final class ConfigOperations {
 
   /// The selected entries of a kind.
   public record OfKind(String kind, Filter<ConfigEntry> selection)
-      implements Read<List<ConfigEntry>> {
+      implements ConfigRead<List<ConfigEntry>> {
     @Override
     public void validate() {
       requireKindOrNone(kind);

@@ -1,16 +1,20 @@
 package org.consulkv.mesh.configentry;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.log.LocalReplica;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
+import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.radix.WatchSet;
 import org.slf4j.Logger;
@@ -34,6 +38,7 @@ public final class ConfigReplicator implements AutoCloseable {
       Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
   private final LocalReplica local;
+  private final Replication replication;
   private final RemoteReader primary;
   private final Supplier<String> token;
   private final PeriodicTask task;
@@ -46,11 +51,13 @@ public final class ConfigReplicator implements AutoCloseable {
   /// @param worker hashes the entries
   public ConfigReplicator(
       LocalReplica local,
+      Replication replication,
       RemoteReader primary,
       Supplier<String> token,
       Timers timers,
       Executor worker) {
     this.local = local;
+    this.replication = replication;
     this.primary = primary;
     this.token = token;
 
@@ -62,6 +69,11 @@ public final class ConfigReplicator implements AutoCloseable {
 
   public void start() {
     task.startAfter(PAUSE);
+  }
+
+  /// Starts a round at once, because this server has become the leader.
+  public void wake() {
+    task.wake();
   }
 
   /// Whether this server leads and its last round succeeded.
@@ -88,14 +100,26 @@ public final class ConfigReplicator implements AutoCloseable {
   }
 
   private CompletableFuture<Indexed<Replicate>> apply(Indexed<Replicate> changes) {
-    if (changes.value().isEmpty() || !task.isStarted()) {
+    Replicate command = withMarker(changes.value());
+    if (command.isEmpty() || !task.isStarted()) {
       return CompletableFuture.completedFuture(changes);
     }
     if (index == 0) {
       changes.value().written().forEach(each -> warnIfStored("replace", each.kind(), each.name()));
       changes.value().deleted().forEach(each -> warnIfStored("delete", each.kind(), each.name()));
     }
-    return local.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
+    return local.writes().proposeAsLeader(command).thenApply(_ -> changes);
+  }
+
+  /// The command that first makes the replica complete also records that.
+  private Replicate withMarker(Replicate changes) {
+    List<ConfigEntry> markers =
+        replication.missingMarkers(Replication.Data.CONFIG, local.reads().snapshot());
+    return markers.isEmpty() || !ConfigDigest.isLastBatch(changes)
+        ? changes
+        : new Replicate(
+            Stream.concat(changes.written().stream(), markers.stream()).toList(),
+            changes.deleted());
   }
 
   /// Until this server has caught up once, an entry may date from before its datacenter became a

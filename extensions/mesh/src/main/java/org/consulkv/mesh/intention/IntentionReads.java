@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
@@ -43,7 +43,7 @@ public final class IntentionReads {
   private IntentionReads() {}
 
   /// A read whose index is that of the configuration entries.
-  public interface IntentionRead<T> extends Read<T> {
+  public interface IntentionRead<T> extends ConfigRead<T> {
     T find(Snapshot state, WatchSet watches);
 
     @Override
@@ -180,7 +180,7 @@ public final class IntentionReads {
   /// requests.
   ///
   /// @param defaultAllow whether a connection without an intention is allowed
-  public record Callable(String source, boolean defaultAllow) implements Read<List<String>> {
+  public record Callable(String source, boolean defaultAllow) implements ConfigRead<List<String>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, source);

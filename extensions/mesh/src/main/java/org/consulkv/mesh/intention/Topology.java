@@ -13,8 +13,8 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.discovery.catalog.InstanceJson;
 import org.consulkv.server.discovery.overview.OverviewReads;
 import org.consulkv.server.discovery.overview.ServiceSummary;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -122,7 +122,7 @@ public record Topology(
   ///
   /// @param defaultAllow whether a connection without an intention is allowed
   public record Of(String service, String datacenter, boolean defaultAllow)
-      implements Read<Topology> {
+      implements ConfigRead<Topology> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, service);
@@ -205,7 +205,7 @@ public record Topology(
   }
 
   /// The intentions for calls to the services behind a gateway.
-  public record GatewayIntentions(String gateway) implements Read<List<Intention>> {
+  public record GatewayIntentions(String gateway) implements ConfigRead<List<Intention>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, gateway);

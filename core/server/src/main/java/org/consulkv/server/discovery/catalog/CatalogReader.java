@@ -131,8 +131,7 @@ public final class CatalogReader {
   /// The instances of the ingress gateways in front of a service.
   public InstanceSet ingressHealth(String service) {
     seen(snapshot.lastIndex(ConfigTable.TABLE));
-    InstanceSet gateways =
-        readable(service, GatewayQueries.ingressHealth(snapshot, watches, service));
+    InstanceSet gateways = readable(service, HealthReads.Target.INGRESS.find(context, service));
     return caller.allows(Resource.SERVICE, Access.READ, service) ? gateways : InstanceSet.EMPTY;
   }
 

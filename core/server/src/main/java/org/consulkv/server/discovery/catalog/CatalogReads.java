@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -239,7 +239,8 @@ public final class CatalogReads {
   }
 
   /// The services behind a gateway; empty if it has no configuration entry.
-  public record GatewayServices(String gateway) implements Read<Optional<List<GatewayService>>> {
+  public record GatewayServices(String gateway)
+      implements ConfigRead<Optional<List<GatewayService>>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, gateway);

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
@@ -98,7 +99,10 @@ public final class HealthReads {
       return switch (this) {
         case DIRECT -> CatalogQueries.health(snapshot, context.watches(), service);
         case CONNECT -> GatewayQueries.meshHealth(snapshot, context.watches(), service);
-        case INGRESS -> GatewayQueries.ingressHealth(snapshot, context.watches(), service);
+        case INGRESS -> {
+          context.capability(Replication.class).requireComplete(Replication.Data.CONFIG, snapshot);
+          yield GatewayQueries.ingressHealth(snapshot, context.watches(), service);
+        }
       };
     }
 

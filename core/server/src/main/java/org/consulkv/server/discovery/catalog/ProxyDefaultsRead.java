@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
@@ -25,7 +25,7 @@ import org.consulkv.state.radix.WatchSet;
 
 /// Reads the configuration entries that contain defaults for proxies. `service-defaults` need read
 /// permission for the service. Everybody may read `proxy-defaults`.
-public record ProxyDefaultsRead() implements Read<List<ConfigEntry>> {
+public record ProxyDefaultsRead() implements ConfigRead<List<ConfigEntry>> {
   private static final ResultFilter<List<ConfigEntry>> READABLE =
       ResultFilter.each(
           (caller, entry) ->
@@ -57,7 +57,7 @@ public record ProxyDefaultsRead() implements Read<List<ConfigEntry>> {
   /// the given ones, and those for which its defaults have overrides. A proxy must know the
   /// protocol of an upstream, so that needs no permission for the upstream.
   public record OfService(String service, List<String> upstreams)
-      implements Read<List<ConfigEntry>> {
+      implements ConfigRead<List<ConfigEntry>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, service);

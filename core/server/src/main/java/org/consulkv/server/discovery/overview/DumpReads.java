@@ -14,8 +14,8 @@ import org.consulkv.server.discovery.catalog.CatalogRead;
 import org.consulkv.server.discovery.catalog.GatewayJson;
 import org.consulkv.server.discovery.catalog.InstanceJson;
 import org.consulkv.server.discovery.catalog.ReadableResults;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -133,7 +133,7 @@ public final class DumpReads {
   }
 
   /// The instances of the services behind a gateway.
-  public record Gateway(String name) implements Read<List<GatewayInstance>> {
+  public record Gateway(String name) implements ConfigRead<List<GatewayInstance>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, name);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.server.discovery.catalog.CatalogRead;
 import org.consulkv.server.discovery.catalog.ReadableResults;
+import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -134,7 +135,7 @@ public final class OverviewReads {
 
   /// The services behind a gateway.
   public record GatewayServices(String gateway, String datacenter)
-      implements Read<List<ServiceSummary>> {
+      implements ConfigRead<List<ServiceSummary>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.READ, gateway);

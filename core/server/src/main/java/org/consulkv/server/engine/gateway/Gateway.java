@@ -320,6 +320,7 @@ public final class Gateway {
         history = history.withBarrier(barrier.resultNow());
       }
       Invariant.check(history.barrier() != null || !operation.isQuery(), "skipped the barrier");
+      routing.requireReplicated(operation, context);
       envelope.freshness = Objects.requireNonNullElse(history.barrier(), envelope.freshness);
       envelope.trace.enter(Phase.EXECUTION);
       request.execute(context, history);

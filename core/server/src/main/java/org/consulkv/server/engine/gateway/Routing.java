@@ -4,12 +4,15 @@ import static org.consulkv.server.engine.gateway.History.Event.PARKED;
 import static org.consulkv.server.engine.gateway.History.Event.READ_HERE;
 import static org.consulkv.server.engine.gateway.History.Event.RETURNED;
 
+import java.util.Optional;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +118,27 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
   boolean needsPrimary(Request request, Context context, History history) {
     return mayForward(request.envelope, history)
         && !primary.isEmpty()
-        && request.operation().belongsToPrimary(context);
+        && (request.operation().belongsToPrimary(context) || lacksAcls(request, context));
+  }
+
+  private static boolean lacksAcls(Request request, Context context) {
+    return request.operation().replicatedData(context).equals(Optional.of(Replication.Data.ACL))
+        && !context
+            .capability(Replication.class)
+            .isComplete(Replication.Data.ACL, context.snapshot());
+  }
+
+  /// Refuses an operation whose data this secondary datacenter does not have yet. It looks at the
+  /// latest state, because that of the context may be from before the barrier.
+  void requireReplicated(Operation operation, Context context) {
+    if (!primary.isEmpty()) {
+      operation
+          .replicatedData(context)
+          .ifPresent(data ->
+              context
+                  .capability(Replication.class)
+                  .requireComplete(data, context.reads().snapshot()));
+    }
   }
 
   /// Whether any other server should be asked instead of the leader. A server without a valid state

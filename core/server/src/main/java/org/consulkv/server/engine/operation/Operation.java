@@ -1,6 +1,8 @@
 package org.consulkv.server.engine.operation;
 
 import java.util.List;
+import java.util.Optional;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.permission.Permission;
 
 /// A request of a caller, independent of its protocol. Implement it as a record in the package of
@@ -28,6 +30,12 @@ public sealed interface Operation permits Read, Action {
   /// data.
   default boolean belongsToPrimary(Context context) {
     return false;
+  }
+
+  /// The data of the primary datacenter on which the result depends. A secondary one does not run
+  /// the operation before it has that data; see [Replication].
+  default Optional<Replication.Data> replicatedData(Context context) {
+    return Optional.empty();
   }
 
   /// Whether the operation reports the state, which must then be as recent as the caller asks.

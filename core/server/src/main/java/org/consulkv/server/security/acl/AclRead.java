@@ -1,5 +1,7 @@
 package org.consulkv.server.security.acl;
 
+import java.util.Optional;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Permission;
@@ -22,6 +24,14 @@ public interface AclRead<T> extends Read<T> {
     @Override
     default boolean belongsToPrimary(Context context) {
       return AclResolver.usesPrimary(context.aclSettings(), context.snapshot());
+    }
+  }
+
+  /// A read of policies or roles.
+  interface OfGrants<T> extends AclRead<T> {
+    @Override
+    default Optional<Replication.Data> replicatedData(Context context) {
+      return Optional.of(Replication.Data.ACL);
     }
   }
 }

@@ -2,6 +2,7 @@ package org.consulkv.server.security.acl;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,6 +15,7 @@ import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.security.acl.ReplicationReads.Changes;
@@ -21,6 +23,8 @@ import org.consulkv.server.security.acl.ReplicationReads.Indexes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.configentry.ConfigCommand;
+import org.consulkv.state.configentry.ConfigEntry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +47,7 @@ public final class AclReplicator {
 
   private final CommandProposer writes;
   private final Supplier<Snapshot> snapshots;
+  private final Replication replication;
   private final Clock clock;
   private final PeriodicTask task;
   private final boolean withTokens;
@@ -72,11 +77,13 @@ public final class AclReplicator {
   public AclReplicator(
       CommandProposer writes,
       Supplier<Snapshot> snapshots,
+      Replication replication,
       Clock clock,
       Timers timers,
       AclSettings settings) {
     this.writes = writes;
     this.snapshots = snapshots;
+    this.replication = replication;
     this.clock = clock;
 
     withTokens = settings.storesTokens();
@@ -142,7 +149,19 @@ public final class AclReplicator {
     for (AclCommand.Replicate rename : ReusedNames.renames(snapshots.get(), changes.command())) {
       renamed = renamed.thenCompose(_ -> propose(round, rename));
     }
-    return renamed.thenCompose(_ -> propose(round, changes.command())).thenApply(_ -> changes);
+    return renamed
+        .thenCompose(_ -> propose(round, changes.command()))
+        .thenCompose(_ -> mark(round, changes))
+        .thenApply(_ -> changes);
+  }
+
+  private CompletableFuture<Void> mark(Round round, Changes changes) {
+    List<ConfigEntry> markers = replication.missingMarkers(Replication.Data.ACL, snapshots.get());
+    return markers.isEmpty() || !changes.complete() || !round.isCurrent()
+        ? CompletableFuture.completedFuture(null)
+        : writes
+            .proposeAsLeader(new ConfigCommand.Replicate(markers, List.of()))
+            .thenAccept(_ -> {});
   }
 
   private CompletableFuture<Void> propose(Round round, AclCommand.Replicate command) {

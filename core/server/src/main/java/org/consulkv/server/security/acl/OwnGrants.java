@@ -6,12 +6,14 @@ import static org.consulkv.server.format.json.JsonTypes.BASE64;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.pki.Blake2b;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Placement;
@@ -48,6 +50,11 @@ public final class OwnGrants {
     }
 
     @Override
+    public Optional<Replication.Data> replicatedData(Context context) {
+      return ofCallersToken(context);
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
@@ -77,6 +84,11 @@ public final class OwnGrants {
     }
 
     @Override
+    public Optional<Replication.Data> replicatedData(Context context) {
+      return ofCallersToken(context);
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
@@ -90,6 +102,12 @@ public final class OwnGrants {
               .map(role -> RoleView.of(state, role))
               .toList());
     }
+  }
+
+  /// A token that this datacenter stores arrives after its policies and roles.
+  private static Optional<Replication.Data> ofCallersToken(Context context) {
+    return Optional.of(Replication.Data.ACL)
+        .filter(_ -> AclResolver.usesPrimary(context.aclSettings(), context.snapshot()));
   }
 
   private static List<AclId> among(Set<AclId> own, List<String> asked) {

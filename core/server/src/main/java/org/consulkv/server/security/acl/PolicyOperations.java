@@ -108,21 +108,21 @@ public final class PolicyOperations {
     }
   }
 
-  public record Get(AclId id) implements AclRead<Optional<Policy>> {
+  public record Get(AclId id) implements AclRead.OfGrants<Optional<Policy>> {
     @Override
     public Indexed<Optional<Policy>> evaluate(ReadContext context) {
       return AclQueries.policy(context.snapshot(), context.watches(), id);
     }
   }
 
-  public record Named(String name) implements AclRead<Optional<Policy>> {
+  public record Named(String name) implements AclRead.OfGrants<Optional<Policy>> {
     @Override
     public Indexed<Optional<Policy>> evaluate(ReadContext context) {
       return AclQueries.policy(context.snapshot(), context.watches(), name);
     }
   }
 
-  public record All() implements AclRead<List<Policy>> {
+  public record All() implements AclRead.OfGrants<List<Policy>> {
     @Override
     public Indexed<List<Policy>> evaluate(ReadContext context) {
       return AclQueries.policies(context.snapshot(), context.watches());

@@ -61,7 +61,7 @@ public final class RoleOperations {
     }
   }
 
-  public record Get(AclId id) implements AclRead<Optional<RoleView>> {
+  public record Get(AclId id) implements AclRead.OfGrants<Optional<RoleView>> {
     @Override
     public Indexed<Optional<RoleView>> evaluate(ReadContext context) {
       return AclQueries.role(context.snapshot(), context.watches(), id)
@@ -69,7 +69,7 @@ public final class RoleOperations {
     }
   }
 
-  public record Named(String name) implements AclRead<Optional<RoleView>> {
+  public record Named(String name) implements AclRead.OfGrants<Optional<RoleView>> {
     @Override
     public Indexed<Optional<RoleView>> evaluate(ReadContext context) {
       return AclQueries.role(context.snapshot(), context.watches(), name)
@@ -78,7 +78,7 @@ public final class RoleOperations {
   }
 
   /// @param policy only roles that are linked to it, if present
-  public record All(Optional<AclId> policy) implements AclRead<List<RoleView>> {
+  public record All(Optional<AclId> policy) implements AclRead.OfGrants<List<RoleView>> {
     @Override
     public Indexed<List<RoleView>> evaluate(ReadContext context) {
       return AclQueries.roles(context.snapshot(), context.watches(), policy)

@@ -9,6 +9,7 @@ import org.consulkv.mesh.configentry.ConfigOperations;
 import org.consulkv.mesh.configentry.ConfigReplicator;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -19,9 +20,11 @@ import org.junit.jupiter.api.Test;
 /// In this package because it shares [ReplicatedServers] with the replication of ACLs.
 class ConfigReplicatorTest {
   private final ReplicatedServers servers = new ReplicatedServers(true, "deny");
+  private final Replication replication = new Replication("dc2", "dc1");
   private final ConfigReplicator replicator =
       new ConfigReplicator(
           servers.secondary.localReplica(),
+          replication,
           servers,
           () -> servers.replicationToken,
           servers.time,
@@ -47,6 +50,27 @@ class ConfigReplicatorTest {
     servers.advanceSeconds(seconds);
     assertThat(entries(servers.secondary)).isEqualTo(entries(servers.primary));
     assertThat(replicator.isHealthy()).isTrue();
+  }
+
+  private boolean isComplete(Replication of) {
+    return of.isComplete(Replication.Data.CONFIG, servers.secondary.reads().snapshot());
+  }
+
+  @Test
+  void aReplicaIsCompleteOnlyForThePrimaryThatItHasCopied() {
+    assertThat(isComplete(replication)).isFalse();
+    replicator.start();
+    assertEqualAfterSeconds(1);
+
+    assertThat(isComplete(replication)).isTrue();
+    assertThat(isComplete(new Replication("dc2", "dc3"))).isFalse();
+  }
+
+  @Test
+  void aReplicaCountsAsCompleteWhileAServerWritesNoMarkers() {
+    replication.detectOlderServers(() -> true);
+
+    assertThat(isComplete(replication)).isTrue();
   }
 
   @Test
@@ -87,6 +111,7 @@ class ConfigReplicatorTest {
     assertThat(entries(servers.secondary))
         .extracting(ConfigEntry::name)
         .containsExactly("a", "b", "old");
+    assertThat(isComplete(replication)).isFalse();
     assertEqualAfterSeconds(1);
   }
 
