@@ -311,6 +311,36 @@ class ClusterTest {
   }
 
   @Test
+  void aServerWithoutALeaderEndsTheWatchesOfAgentsAndRefusesWhatNeedsALeader() {
+    var options = CallOptions.of(ROOT, QueryOptions.STALE.blocking(1000, Duration.ofMinutes(5)));
+    var watch = client.read(INSTANCES, options);
+    network.server("leader", "dc1", leader.methods);
+    assertThat(follower.server.waitingQueries()).isOne();
+
+    follower.log.follow(Duration.ofSeconds(4));
+    time.advance(Duration.ofSeconds(4));
+
+    assertThat(watch).isNotDone();
+    assertThat(leader.server.waitingQueries()).isOne();
+    network.dead("leader");
+    assertThat(client.execute(REGISTER, CallOptions.of(ROOT).withoutHolding()))
+        .isCompletedExceptionally();
+    assertThat(follower.network.asked).isEmpty();
+  }
+
+  @Test
+  void theWatchOfAServerWithoutALeaderMovesToAnotherServer() {
+    var options = CallOptions.of(ROOT, QueryOptions.STALE.blocking(1000, Duration.ofMinutes(5)));
+    var watch = follower.cluster.read(INSTANCES, options);
+
+    follower.log.follow(Duration.ofSeconds(4));
+    time.advance(Duration.ofSeconds(4));
+
+    assertThat(watch).isNotDone();
+    assertThat(leader.server.waitingQueries()).isOne();
+  }
+
+  @Test
   void theUnknownTokenOfAPreparedQueryDoesNotRevokeTheCallers() {
     var query =
         new PreparedQuery(

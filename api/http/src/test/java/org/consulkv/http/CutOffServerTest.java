@@ -139,10 +139,15 @@ class CutOffServerTest {
     assertThat(atFollower("/v1/kv/a?stale").status()).isEqualTo(404);
   }
 
-  @Test
-  void aClientAgentDoesNotGoBackWhenItChangesToAServerThatIsBehind() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClientAgentDoesNotGoBackWhenItChangesToAServerThatIsBehind(boolean hasWritten)
+      throws IOException {
     agents.network.disconnect("follower");
-    String index = atClientAgent("/v1/kv/a?keys&stale").header("X-Consul-Index");
+    try (RawClient client = agents.toClientAgent()) {
+      (hasWritten ? client.put("/v1/kv/b", "v") : client.get("/v1/kv/a?stale")).answer();
+    }
+    String index = agents.leader.send("", "GET", "/v1/kv/a?keys", "").header("X-Consul-Index");
     agents.network.reconnect("follower");
     agents.network.disconnect("leader");
     agents.log.fallBehind();

@@ -431,6 +431,9 @@ public final class Views implements AutoCloseable {
     if (copy.hasExpired(nowNanos)) {
       throw new UnknownTokenException();
     }
+    if (demand.level() == Level.CACHED && !subscription.canFollow() && copy.view().isEmpty()) {
+      return Optional.empty(); // as in ifRecent
+    }
     if (!policy.authorizes(copy.age(nowNanos))) {
       throw new ApiException(
           ErrorKind.FORBIDDEN,

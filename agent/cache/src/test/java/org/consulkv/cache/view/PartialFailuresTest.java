@@ -6,17 +6,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.cache.view.Demand.Level;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.routing.query.QueryFailover;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.view.CurrentView;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.server.keyvalue.kv.KeySubject;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
@@ -137,6 +141,41 @@ class PartialFailuresTest {
     first.isReachable = false;
 
     assertThat(staleValue()).isEqualTo("new");
+  }
+
+  @Test
+  void aWaitThatTimesOutInAnOutageIsNotOlderThanAnAnswerOfAServer() {
+    assertThat(staleValue()).isEqualTo("old");
+    put("new");
+    var _ = views.context().cluster().execute(QUERY, CallOptions.of(TOKEN));
+    pass(1);
+    long seenIndex = servers.states.getLast().index();
+    servers.members.forEach(SimulatedServers.Member::cutOff);
+    var read = new RecordedRead<View<KvEntry>>(servers.executor, _ -> {});
+
+    new ViewReads(views, servers.executor, Account.ofSlots(1 << 30))
+        .read(
+            new CurrentView<>(KEY),
+            "",
+            TOKEN,
+            demand(Level.STALE),
+            QueryOptions.STALE.blocking(seenIndex, Duration.ofSeconds(5)),
+            ResultEncoder.none(),
+            read);
+    pass(10);
+
+    assertThat(read.isForwarded).isTrue();
+  }
+
+  @Test
+  void aMissingPreparedQueryIsNoAnswerInAnOutage() {
+    assertThat(ask(QUERY, Level.CACHED).value().isEmpty()).isTrue();
+    servers.members.forEach(SimulatedServers.Member::cutOff);
+
+    var answer = views.get(QUERY, "", TOKEN, demand(Level.CACHED));
+    pass(10);
+
+    assertThat(answer).isCompletedExceptionally();
   }
 
   @Test

@@ -373,14 +373,17 @@ public final class Cluster {
     if (reply.failure().isPresent()) {
       throw RemoteFailure.toException(reply.failure().get(), reply.provenance());
     }
+    Provenance from = reply.provenance();
+    var state =
+        new SeenState(
+            call.options().datacenter(),
+            from.cluster(),
+            from.stateIndex(),
+            from.contact().isLeaderless());
     if (call.operation().isQuery()) {
-      Provenance from = reply.provenance();
-      seen.add(
-          new SeenState(
-              call.options().datacenter(),
-              from.cluster(),
-              from.stateIndex(),
-              from.contact().isLeaderless()));
+      seen.add(state);
+    } else {
+      seen.addWritten(state);
     }
     return new Reply<>(
         call.declared().method().decodeResponse(reply.result()),

@@ -72,6 +72,14 @@ public final class SeenStates {
     }
   }
 
+  /// Records the state after a write, so that a client agent reads it from whichever server it
+  /// calls next. A server has [ReadYourWrites] instead, which does not slow down its other reads.
+  public void addWritten(SeenState state) {
+    if (server == null) {
+      add(state);
+    }
+  }
+
   /// A server of another cluster that has no leader may be one that a recovery has left behind.
   private static SeenState later(SeenState known, SeenState next) {
     boolean replaces =

@@ -214,9 +214,7 @@ public final class RequestForwarder implements Forwarder {
     /// If the response is too long for a message, the request is repeated as a stream, without
     /// blocking: the blocking query has already ended.
     private void deliver(Hop hop, ForwardedResponse response) {
-      if (!request.isWrite()) {
-        response.seen().ifPresent(states::add);
-      }
+      response.seen().ifPresent(request.isWrite() ? states::addWritten : states::add);
       if (response.status() == 403 && agent.server().isEmpty()) {
         agent.views().recheck(request.effectiveToken());
       }

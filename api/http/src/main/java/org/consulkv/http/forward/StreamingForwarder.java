@@ -133,9 +133,7 @@ final class StreamingForwarder {
     /// The response to the client, which closes this when it is released.
     Response reply(ApiRequest request, Destination place) throws IOException {
       ForwardedResponse head = ForwardedResponse.decode(LengthPrefixed.read(in));
-      if (!request.isWrite()) {
-        head.seen().ifPresent(states::add);
-      }
+      head.seen().ifPresent(request.isWrite() ? states::addWritten : states::add);
       if (request.isWrite() && place instanceof Destination.Leader) {
         readYourWrites.reached(head.applied()).join();
       }
