@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.base.net;
+
+import org.jspecify.annotations.NullMarked;
