@@ -23,8 +23,8 @@ final class HttpExchange extends ChannelInitializer<Channel> {
   /// @param tls creates the TLS handler of a connection; null for a connection without TLS
   /// @param response parses the response
   /// @param done runs on the event loop when the response is complete, or has ended after its
-  ///   status line
-  /// @param failed receives the reason if there is no status line
+  ///   headers
+  /// @param failed receives the reason if the headers did not arrive completely
   HttpExchange(
       ByteBuf request,
       @Nullable Function<Channel, SslHandler> tls,
@@ -64,7 +64,8 @@ final class HttpExchange extends ChannelInitializer<Channel> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      end(context, response.status().isPresent() ? null : new ProbeException("EOF", null));
+      String reason = response.hasStarted() ? "unexpected EOF" : "EOF";
+      end(context, response.status().isPresent() ? null : new ProbeException(reason, null));
     }
 
     @Override

@@ -27,8 +27,8 @@ import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 
 /// Sends an HTTP request, and compares the response with the [HttpExpectations]. Unless they
-/// include the body, an error after the status line only truncates the output. Each probe uses a
-/// new connection, because it tests whether new clients can connect.
+/// include the body, an error after the headers only truncates the output. Each probe uses a new
+/// connection, because it tests whether new clients can connect.
 public final class HttpProber implements Prober {
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
@@ -252,8 +252,8 @@ public final class HttpProber implements Prober {
       return isRedirect ? answer.location() : Optional.empty();
     }
 
-    /// If the service has sent its status, that is the result, even if the rest of the response is
-    /// late. A check with patterns fails.
+    /// If the service has sent all headers, its status is the result, even if the body is late. A
+    /// check with patterns fails.
     @Override
     public CheckResult timedOut(CheckResult withoutOutput) {
       HttpResponseParser current;

@@ -3,8 +3,6 @@ package org.consulkv.checks.probe.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -18,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes the request of an HTTP check. The target is sent as defined, even with characters that
 /// HTTP libraries refuse to send.
 final class HttpRequestWriter {
+  private static final String HOST = "Host";
   private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie", "host");
   private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
@@ -43,11 +42,20 @@ final class HttpRequestWriter {
     head.append(method).append(forwarder == null ? " " : " http://" + target.authority());
     head.append(target.pathAndQuery()).append(" HTTP/1.1\r\n");
     head.append(forwarder == null ? "" : forwarder.authorizationLine());
-    headers(probe, target, isOrigin)
-        .remove(HttpHeaderNames.CONTENT_LENGTH)
-        .remove(HttpHeaderNames.TRANSFER_ENCODING)
-        .forEach(header ->
-            head.append(header.getKey()).append(": ").append(header.getValue()).append("\r\n"));
+    HttpHeaders configured = configured(probe, isOrigin);
+    String host = configured.get(HOST, "");
+    append(head, HOST, host.isEmpty() ? target.authority() : host);
+    configured.remove(HOST);
+    own(target)
+        .forEach(header -> {
+          if (!configured.contains(header.getKey())) {
+            append(head, header.getKey(), header.getValue());
+          }
+        });
+    configured.forEach(header -> append(head, header.getKey(), header.getValue()));
+    if (!configured.containsValue("Connection", "close", true)) {
+      append(head, "Connection", "close");
+    }
     if (body.length > 0 || METHODS_WITH_BODY.contains(method)) {
       head.append("Content-Length: ").append(body.length).append("\r\n");
     }
@@ -55,21 +63,32 @@ final class HttpRequestWriter {
     return Unpooled.wrappedBuffer(head.toString().getBytes(StandardCharsets.UTF_8), body);
   }
 
-  private static HttpHeaders headers(Probe probe, HttpTarget target, boolean isOrigin) {
+  private static void append(StringBuilder head, String name, String value) {
+    head.append(name).append(": ").append(value).append("\r\n");
+  }
+
+  /// The headers that configured ones replace. Netty's constants for their names are in lower case,
+  /// which some services do not recognize.
+  private static HttpHeaders own(HttpTarget target) {
+    HttpHeaders headers =
+        new DefaultHttpHeaders()
+            .add("User-Agent", "Consul Health Check")
+            .add("Accept", "text/plain, text/*, */*");
+    return target.userInfo().isEmpty()
+        ? headers
+        : headers.add("Authorization", UserInfo.basicAuthorization(target.userInfo()));
+  }
+
+  /// The headers of the definition, with their names as written.
+  private static HttpHeaders configured(Probe probe, boolean isOrigin) {
     HttpHeaders headers = new DefaultHttpHeaders(); // validates names and values
-    headers.set(HttpHeaderNames.HOST, target.authority());
-    headers.set(HttpHeaderNames.USER_AGENT, "Consul Health Check");
-    headers.set(HttpHeaderNames.ACCEPT, "text/plain, text/*, */*");
-    if (!target.userInfo().isEmpty()) {
-      headers.set(HttpHeaderNames.AUTHORIZATION, UserInfo.basicAuthorization(target.userInfo()));
-    }
     probe
         .header()
         .forEach((name, values) -> {
           if (isOrigin || !CREDENTIALS.contains(Ascii.lower(name))) {
-            headers.set(name, values);
+            headers.add(name, values);
           }
         });
-    return headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    return headers.remove("Content-Length").remove("Transfer-Encoding");
   }
 }

@@ -12,9 +12,9 @@ import org.consulkv.checks.result.BodySample;
 import org.consulkv.checks.result.OutputBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the response to a health check. The status line must be valid; any error after it only
-/// shortens the body, because a check tests whether a service answers and not whether the answer is
-/// flawless. Lines may end with a single LF, and chunks take precedence over `Content-Length`.
+/// Parses the response to a health check. As in Consul, it has a status only once the status line
+/// and all headers have arrived and are valid; an error after them only shortens the body. Lines
+/// may end with a single LF, and chunks take precedence over `Content-Length`.
 ///
 /// Threading: guarded by its own lock.
 final class HttpResponseParser {
@@ -48,6 +48,9 @@ final class HttpResponseParser {
   private Optional<Status> status = Optional.empty();
   private Optional<String> location = Optional.empty();
   private @Nullable BodySample sample;
+  private boolean started;
+  private boolean hasHeader;
+  private @Nullable String contentLength;
   private boolean compressed;
   private boolean endsWithConnection;
   private boolean chunked;
@@ -83,8 +86,9 @@ final class HttpResponseParser {
   /// Parses the next bytes.
   ///
   /// @return whether the response is complete
-  /// @throws ProbeException if the status line is malformed
+  /// @throws ProbeException if the status line or a header is malformed
   synchronized boolean read(ByteBuf in) throws ProbeException {
+    started |= in.isReadable();
     while (in.isReadable() && expecting != Expecting.NOTHING) {
       if (expecting == Expecting.BODY || expecting == Expecting.CHUNK) {
         readBody(in);
@@ -97,9 +101,14 @@ final class HttpResponseParser {
     return expecting == Expecting.NOTHING;
   }
 
-  /// The status; empty until the status line was read.
+  /// The status; empty until all headers of the final response were read.
   synchronized Optional<Status> status() {
-    return status;
+    return expecting == Expecting.HEADERS ? Optional.empty() : status;
+  }
+
+  /// Whether any part of a response has arrived.
+  synchronized boolean hasStarted() {
+    return started;
   }
 
   /// The target of a redirect.
@@ -157,31 +166,54 @@ final class HttpResponseParser {
         Optional.of(
             new Status(Integer.parseInt(matcher.group(1)), text.substring(matcher.start(1))));
     expecting = Expecting.HEADERS;
+    hasHeader = false;
   }
 
-  private void parseHeader(String text) {
+  private void parseHeader(String text) throws ProbeException {
     if (text.isEmpty()) {
       expecting = afterHeaders(status.orElseThrow().code());
       return;
     }
+    if (text.startsWith(" ") || text.startsWith("\t")) {
+      if (!hasHeader) {
+        throw malformed("malformed MIME header initial line", text);
+      }
+      return; // continues the previous header
+    }
     int colon = text.indexOf(':');
-    String name = colon < 0 ? "" : Ascii.lower(text.substring(0, colon).strip());
+    if (colon < 0) {
+      throw malformed("malformed MIME header line", text);
+    }
+    hasHeader = true;
+    String name = Ascii.lower(text.substring(0, colon).strip());
     String value = text.substring(colon + 1).strip();
     switch (name) {
       case "location" -> location = location.or(() -> Optional.of(utf8(value)));
       case "transfer-encoding" -> chunked |= Ascii.lower(value).endsWith("chunked");
-      case "content-length" -> left = number(value, 10).orElse(left);
+      case "content-length" -> parseContentLength(value);
       case "content-encoding" -> compressed |= COMPRESSION.matcher(Ascii.lower(value)).find();
       default -> {}
     }
   }
 
-  private Expecting afterHeaders(int code) {
+  private void parseContentLength(String value) throws ProbeException {
+    if (contentLength != null && !contentLength.equals(value)) {
+      throw malformed("message cannot contain multiple Content-Length headers", value);
+    }
+    contentLength = value;
+  }
+
+  private static ProbeException malformed(String problem, String text) {
+    String start = text.substring(0, Math.min(text.length(), STATUS_LIMIT_BYTES));
+    return new ProbeException(problem + ": " + start, null);
+  }
+
+  private Expecting afterHeaders(int code) throws ProbeException {
     if (code / 100 == 1 && code != 101) { // the final response is still to come
       status = Optional.empty();
       location = Optional.empty();
       chunked = false;
-      left = Long.MAX_VALUE;
+      contentLength = null;
       return Expecting.STATUS;
     }
     if (bodiless || code == 101 || code == 204 || code == 304) {
@@ -189,6 +221,10 @@ final class HttpResponseParser {
     }
     if (chunked) {
       return Expecting.CHUNK_SIZE;
+    }
+    String length = contentLength;
+    if (length != null && !length.isEmpty()) {
+      left = number(length, 10).orElseThrow(() -> malformed("bad Content-Length", length));
     }
     endsWithConnection = left == Long.MAX_VALUE;
     return left == 0 ? Expecting.NOTHING : Expecting.BODY;

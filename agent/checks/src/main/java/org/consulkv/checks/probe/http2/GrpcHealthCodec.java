@@ -60,7 +60,8 @@ final class GrpcHealthCodec {
   /// The serving status of a response; 0 (unknown) if it has none or is malformed. Unknown fields
   /// are skipped.
   static int servingStatus(ByteBuf answer) {
-    if (answer.readableBytes() < PREFIX_BYTES) {
+    if (answer.readableBytes() < PREFIX_BYTES
+        || answer.getInt(answer.readerIndex() + 1) != answer.readableBytes() - PREFIX_BYTES) {
       return 0;
     }
     var in = CodedInputStream.newInstance(ByteBufUtil.getBytes(answer.skipBytes(PREFIX_BYTES)));

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
+import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.checks.probe.ProbeException;
@@ -67,7 +68,7 @@ final class HostResolver implements AutoCloseable {
       found.accept(List.of(InetAddress.getLoopbackAddress()));
     } else if (literal != null) {
       try {
-        found.accept(List.of(InetAddress.getByAddress(literal)));
+        found.accept(Destinations.of(InetAddress.getByAddress(literal)));
       } catch (UnknownHostException e) {
         failed.accept(e);
       }
@@ -76,7 +77,7 @@ final class HostResolver implements AutoCloseable {
           lookUp(host)
               .whenComplete((addresses, failure) -> {
                 if (failure == null) {
-                  found.accept(List.of(addresses));
+                  found.accept(Destinations.of(addresses));
                 } else {
                   failed.accept(failure);
                 }

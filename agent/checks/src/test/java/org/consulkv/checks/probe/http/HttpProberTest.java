@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Probes of servers that send exactly the given bytes.
 class HttpProberTest {
@@ -102,10 +104,8 @@ class HttpProberTest {
         "HTTP/1.1 200 OK~Content-Length: 100~~short|short",
         "HTTP/1.1 200 OK~Content-Length: 100~Transfer-Encoding: chunked~~5~short~0~~|short",
         "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~5~sh|sh",
-        "HTTP/1.1 200 OK~X: y|''",
-        "HTTP/1.1 200 OK~|''",
       })
-  void passesDespiteErrorsAfterTheStatusLine(String response, String output) {
+  void passesDespiteErrorsInTheBody(String response, String output) {
     String url = serve(true, response.replace("~", "\n"));
     assertThat(get(url))
         .isEqualTo(CheckResult.passing("HTTP GET " + url + ": 200 OK Output: " + output));
@@ -172,7 +172,7 @@ class HttpProberTest {
         "200 OK~Content-Length: 9~~up|''|down|CRITICAL|(body is incomplete, and may",
         "200 OK~Transfer-Encoding: chunked~~2~up~|''|down|CRITICAL|(body is incomplete",
         "200 OK~Transfer-Encoding: chunked~~2~up~x~|''|down|CRITICAL|(body is incomplete",
-        "200 OK~X: y|''|down|CRITICAL|(body is incomplete",
+        "200 OK~X: y|''|down|CRITICAL|unexpected EOF",
         "200 OK~Content-Encoding: gzip~~xyz|''|down|CRITICAL|(body is compressed",
       })
   void searchesTheBody(
@@ -244,5 +244,71 @@ class HttpProberTest {
     String url = serve(true, "HTTP/1.1 200 OK\r\n\r\n");
     probes.result(new CheckDefinitionBuilder().http(url).method(method).build());
     assertThat(request().contains("\r\nContent-Length: 0\r\n")).isEqualTo(announced);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "HTTP/1.1 200 OK|unexpected EOF",
+        "HTTP/1.1 200 OK~|unexpected EOF",
+        "HTTP/1.1 200 OK~X: y~|unexpected EOF",
+        "HTTP/1.1 429 Busy~X|unexpected EOF",
+        "HTTP/1.1 100 Continue~~|unexpected EOF",
+        "HTTP/1.1 103 Hints~~HTTP/1.1 200 OK~|unexpected EOF",
+        "HTTP/1.1 302 Found~Location: /b~|unexpected EOF",
+        "HTTP/1.1 200 OK~no colon~~|malformed MIME header line",
+        "HTTP/1.1 200 OK~ a: b~~|malformed MIME header initial line",
+        "HTTP/1.1 200 OK~Content-Length: x~~|bad Content-Length",
+        "HTTP/1.1 200 OK~Content-Length: 1~Content-Length: 2~~ab|multiple Content-Length",
+      })
+  void isCriticalIfTheHeadersAreIncompleteOrMalformed(String response, String reason) {
+    CheckResult result = get(serve(true, response.replace("~", "\r\n")));
+    assertThat(result.status()).isEqualTo(CheckStatus.CRITICAL);
+    assertThat(result.output()).contains(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0", "[::]", "[::ffff:0.0.0.0]", ""})
+  void reachesAnIpv4ServiceAtTheUnspecifiedAddress(String host) throws InterruptedException {
+    String url = serve(true, "HTTP/1.1 200 OK\r\n\r\n").replace("127.0.0.1", host);
+    String address = host + ":" + server.getLocalPort();
+    assertThat(get(url).status()).isEqualTo(CheckStatus.PASSING);
+    assertThat(request()).contains("\r\nHost: " + address + "\r\n");
+    assertThat(probes.result(new CheckDefinitionBuilder().tcp(address).build()).status())
+        .isEqualTo(CheckStatus.PASSING);
+  }
+
+  @Test
+  void writesHeaderNamesInTheirUsualCase() throws InterruptedException {
+    get(serve(true, "HTTP/1.1 200 OK\r\n\r\n").replace("//", "//u:p@"));
+    assertThat(request().lines())
+        .containsExactly(
+            "GET / HTTP/1.1",
+            "Host: 127.0.0.1:" + server.getLocalPort(),
+            "User-Agent: Consul Health Check",
+            "Accept: text/plain, text/*, */*",
+            "Authorization: Basic dTpw",
+            "Connection: close",
+            "");
+  }
+
+  @Test
+  void sendsConfiguredHeadersAsWrittenInPlaceOfItsOwn() throws InterruptedException {
+    Map<String, List<String>> headers =
+        Map.of(
+            "host", List.of("a.example", "b.example"),
+            "user-agent", List.of("mine"),
+            "Accept", List.of(),
+            "x-KEY", List.of("1", "2"),
+            "Connection", List.of("Upgrade"),
+            "Content-Length", List.of("5"));
+    String url = serve(true, "HTTP/1.1 200 OK\r\n\r\n");
+    probes.result(new CheckDefinitionBuilder().http(url).header(headers).build());
+    assertThat(request().lines())
+        .startsWith("GET / HTTP/1.1", "Host: a.example")
+        .containsOnlyOnce("user-agent: mine", "x-KEY: 1", "x-KEY: 2", "Connection: Upgrade")
+        .contains("Accept: text/plain, text/*, */*", "Connection: close")
+        .hasSize(9);
   }
 }

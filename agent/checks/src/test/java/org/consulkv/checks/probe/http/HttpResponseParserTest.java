@@ -29,8 +29,8 @@ class HttpResponseParserTest {
         "HTTP/1.1 200 OK~Content-Length: 9~~hi|false|hi",
         "HTTP/1.1 200 OK~~hi|false|hi",
         "HTTP/1.1 200~~hi|false|hi",
-        "HTTP/1.0 200 OK~no header~: neither~~hi|false|hi",
-        "HTTP/1.1 200 OK~Content-Length: many~~hi|false|hi",
+        "HTTP/1.0 200 OK~a b : c~ folded~: no name~~hi|false|hi",
+        "HTTP/1.1 200 OK~Content-Length: 2~Content-Length: 2~~hi|true|hi",
         "HTTP/1.1 200 OK~Transfer-Encoding: chunked~Content-Length: 99~~2~hi~1;x=y~!~0~~|true|hi!",
         "HTTP/1.1 200 OK~Content-Length: 1~Transfer-Encoding: chunked~~2~hi~0~~|true|hi",
         "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~2~hi~what~more|true|hi",
@@ -56,7 +56,7 @@ class HttpResponseParserTest {
   @Test
   void keepsLittleOfALongStatusAndLocation() {
     String filler = "x".repeat(60_000);
-    read("HTTP/1.1 302 " + filler + "\r\nLocation: /" + filler + "\r\n");
+    read("HTTP/1.1 302 " + filler + "\r\nLocation: /" + filler + "\r\n\r\n");
     assertThat(parser.status().orElseThrow().text()).startsWith("302 x").hasSizeLessThan(300);
     assertThat(parser.location().orElseThrow()).hasSizeLessThan(8192);
   }
@@ -89,5 +89,15 @@ class HttpResponseParserTest {
     assertThat(complete).isTrue();
     assertThat(parser.status().orElseThrow().text()).isEqualTo("200 Fine");
     assertThat(parser.body()).isEqualTo("hello, world");
+  }
+
+  /// A probe that times out is evaluated by this status.
+  @Test
+  void hasNoStatusBeforeTheEndOfTheFinalHeaders() {
+    for (char next : "HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 200 OK\r\nX: y\r\n\r\n".toCharArray()) {
+      assertThat(parser.status()).isEmpty();
+      read(String.valueOf(next));
+    }
+    assertThat(parser.status()).isPresent();
   }
 }

@@ -38,4 +38,10 @@ class GrpcHealthCodecTest {
     return GrpcHealthCodec.servingStatus(
         Unpooled.buffer().writeByte(0).writeInt(bytes.length).writeBytes(bytes));
   }
+
+  @Test
+  void findsNoStatusInAMessageThatIsCutOff() {
+    byte[] cut = {0, 0, 0, 0, 9, 8, 1};
+    assertThat(GrpcHealthCodec.servingStatus(Unpooled.wrappedBuffer(cut))).isZero();
+  }
 }

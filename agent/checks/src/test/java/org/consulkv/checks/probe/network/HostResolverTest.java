@@ -34,6 +34,7 @@ class HostResolverTest {
           List.of(
               "",
               "0",
+              "0.0.0.0",
               "127.1",
               "2130706433",
               "2852039166",
@@ -77,6 +78,18 @@ class HostResolverTest {
       Await.until(resolve(resolver, "fast")::isDone);
       slow.complete(addresses);
       assertThat(waiting).allMatch(result -> result.join().equals(List.of(addresses)));
+    }
+  }
+
+  /// All types of probes connect to these addresses.
+  @Test
+  void resolvesTheUnspecifiedAddressToLoopback() {
+    InetAddress v4 = InetAddress.ofLiteral("127.0.0.1");
+    try (var resolver =
+        new HostResolver(_ -> new InetAddress[] {InetAddress.ofLiteral("0.0.0.0")}, false)) {
+      assertThat(resolve(resolver, "0.0.0.0").join()).containsExactly(v4);
+      assertThat(resolve(resolver, "any.example").join()).containsExactly(v4);
+      assertThat(resolve(resolver, "::").join()).containsExactly(InetAddress.ofLiteral("::1"), v4);
     }
   }
 }
