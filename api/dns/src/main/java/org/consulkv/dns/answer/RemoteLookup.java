@@ -60,7 +60,8 @@ public record RemoteLookup(Bytes name, int type, ZoneSettings settings, String n
     return new RemoteLookup(
         Bytes.owning(request.question().name().toWireCanonical()),
         request.question().type(),
-        request.zone().config(),
+        // A server of release 2.0 writes all names in the first domain.
+        request.zone().answering(request.question().name()).config(),
         request.topic().service().isPresent() ? "" : node,
         asker == null ? Bytes.EMPTY : Bytes.owning(asker.getAddress()));
   }

@@ -130,7 +130,8 @@ public record ViewAnswers(
   }
 
   private Optional<Answer> toAnswer(LookupRequest request, LookupResult result) {
-    return result.toAnswer(request.question().name(), request.zone().soa(serial.getAsLong()));
+    Name name = request.question().name();
+    return result.toAnswer(name, request.zone().answering(name).soa(serial.getAsLong()));
   }
 
   /// Builds a response once for each version of a view.

@@ -73,10 +73,16 @@ public final class Lookup {
     return new Lookup(zone, queries, soa, new InstanceAnswers.Report(node, found));
   }
 
+  /// The same lookup in the domain of the question.
+  private Lookup answering(Question question) {
+    Zone asked = zone.answering(question.name());
+    return new Lookup(asked, queries, asked.soa(soa.getSerial()), report);
+  }
+
   /// Returns the answer; empty if the name is not in the agent's domains.
   public Optional<Answer> answer(CatalogReader catalogReader, Question question) {
     if (zone.contains(question.name())) {
-      Answer answer = answer(catalogReader, question, FOLLOWED_ALIASES);
+      Answer answer = answering(question).answer(catalogReader, question, FOLLOWED_ALIASES);
       boolean foundNothing =
           answer.rcode() == Rcode.NXDOMAIN
               || (question.type() == Type.NS && answer.choices().isEmpty());
@@ -103,7 +109,9 @@ public final class Lookup {
               return Answer.empty(Rcode.NOERROR);
             });
     var name = (OfService) ParsedName.of(zone.labels(question.name()), question.type());
-    Answer answer = service(new InstanceAnswers(zone, aliases, soa, report), all, name, question);
+    Lookup asked = answering(question);
+    Answer answer =
+        service(new InstanceAnswers(asked.zone, aliases, asked.soa, report), all, name, question);
     return metAlias.get()
         ? Optional.empty()
         : Optional.of(
@@ -171,7 +179,7 @@ public final class Lookup {
               zone.serviceTtl(service),
               Order.ANY);
       case OfQuery(var nameOrId, var _) -> query(catalogReader, nameOrId, question, instances);
-      case OfAddress(var hex) -> address(zone.inDomain(question.name()), hex);
+      case OfAddress(var hex) -> address(question.name().canonicalize(), hex);
     };
   }
 

@@ -79,20 +79,26 @@ public final class Zone {
     return name.subdomain(ARPA);
   }
 
-  /// The labels of a name in lower case, without the domain.
-  List<String> labels(Name name) {
-    int own =
-        altDomain.isPresent()
-                && name.subdomain(altDomain.get())
-                && (!name.subdomain(domain) || altDomain.get().labels() > domain.labels())
-            ? altDomain.get().labels()
-            : domain.labels();
-    return labels(name, name.labels() - own);
+  /// The zone that answers a query for this name, so that all names in the answer are in the domain
+  /// that was asked. For a name under `alt_domain`, the two domains change places.
+  public Zone answering(Name name) {
+    return isInAltDomain(name)
+        ? new Zone(
+            altDomain.orElseThrow(), Optional.of(domain), datacenter, config.withDomainsSwapped())
+        : this;
   }
 
-  /// The name in lower case and under `domain`, even if the client asked for it under `alt_domain`.
-  Name inDomain(Name name) {
-    return name(String.join(".", labels(name))).orElse(name);
+  /// If one domain contains the other, the longer one counts.
+  private boolean isInAltDomain(Name name) {
+    return altDomain.isPresent()
+        && name.subdomain(altDomain.get())
+        && (!name.subdomain(domain) || altDomain.get().labels() > domain.labels());
+  }
+
+  /// The labels of a name in lower case, without the domain.
+  List<String> labels(Name name) {
+    Name own = isInAltDomain(name) ? altDomain.orElseThrow() : domain;
+    return labels(name, name.labels() - own.labels());
   }
 
   /// The first labels of a name in lower case.

@@ -39,4 +39,19 @@ public record ZoneSettings(
         dns.translatesFor(),
         dns.allowsAnyAge());
   }
+
+  /// Requires an `altDomain`.
+  ZoneSettings withDomainsSwapped() {
+    return new ZoneSettings(
+        altDomain.orElseThrow(),
+        Optional.of(domain),
+        nodeTtl,
+        serviceTtls,
+        onlyPassing,
+        addressLimit,
+        nodeMetaTxt,
+        soa,
+        translatesFor,
+        allowsAnyAge);
+  }
 }

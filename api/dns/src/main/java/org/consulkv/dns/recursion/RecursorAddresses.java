@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.config.address.IpAddresses;
 
@@ -39,7 +40,8 @@ final class RecursorAddresses {
   CompletableFuture<Optional<InetSocketAddress>> find(String recursor) {
     HostPort target = HostPort.parse(recursor);
     return address(target.host())
-        .thenApply(found -> found.map(ip -> new InetSocketAddress(ip, target.port())));
+        .thenApply(found ->
+            found.map(ip -> new InetSocketAddress(Destinations.of(ip).getFirst(), target.port())));
   }
 
   private CompletableFuture<Optional<InetAddress>> address(String host) {

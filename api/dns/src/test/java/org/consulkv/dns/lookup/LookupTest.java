@@ -71,28 +71,30 @@ class LookupTest {
     assertThat(other.ask("web.service.test.domain", Type.A)).hasSize(1);
     assertThat(other.ask("web.service.alt", Type.SRV))
         .containsExactly(
-            "web.service.alt. 0 SRV 1 1 80 a.node.dc1.test.domain.",
-            "+ a.node.dc1.test.domain. 0 A 10.0.0.1");
+            "web.service.alt. 0 SRV 1 1 80 a.node.dc1.alt.", "+ a.node.dc1.alt. 0 A 10.0.0.1");
     assertThat(other.look("web.service.consul", Type.A)).isEmpty();
   }
 
   @Test
-  void writesItsOwnNamesInTheMainDomain() {
+  void writesItsOwnNamesInTheDomainThatWasAsked() {
     TestCatalog other = new TestCatalog("domain = \"test.domain\"", "alt_domain = \"alt\"");
     other.node("a", "10.0.0.1").instanceAt("a", "web", 80, "10.0.0.99");
 
     assertThat(other.ask("web.service.alt", Type.SRV))
         .containsExactly(
-            "web.service.alt. 0 SRV 1 1 80 0a000063.addr.dc1.test.domain.",
-            "+ 0a000063.addr.dc1.test.domain. 0 A 10.0.0.99");
+            "web.service.alt. 0 SRV 1 1 80 0a000063.addr.dc1.alt.",
+            "+ 0a000063.addr.dc1.alt. 0 A 10.0.0.99");
     assertThat(other.ask("0A000063.addr.dc1.ALT", Type.A))
-        .containsExactly("0a000063.addr.dc1.test.domain. 0 A 10.0.0.99");
+        .containsExactly("0a000063.addr.dc1.alt. 0 A 10.0.0.99");
     assertThat(other.ask("0a000063.addr.test.domain", Type.A))
         .containsExactly("0a000063.addr.test.domain. 0 A 10.0.0.99");
     assertThat(other.ask("none.service.alt", Type.A))
         .last()
         .asString()
-        .startsWith("- test.domain.");
+        .startsWith("- alt. 0 SOA ns.alt. hostmaster.alt. ");
+    assertThat(other.ask("web.service.test.domain", Type.SRV))
+        .first()
+        .isEqualTo("web.service.test.domain. 0 SRV 1 1 80 0a000063.addr.dc1.test.domain.");
   }
 
   @Test
