@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.Pipes;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
@@ -176,15 +177,7 @@ final class AgentWatches implements AutoCloseable {
   private static String reachable(ListenAddress address) {
     return switch (address) {
       case ListenAddress.Unix unix -> "unix://" + unix.path();
-      case ListenAddress.Tcp tcp -> host(tcp.host()) + ":" + tcp.port();
-    };
-  }
-
-  private static String host(String host) {
-    return switch (host) {
-      case "0.0.0.0" -> "127.0.0.1";
-      case "::" -> "[::1]";
-      default -> host.indexOf(':') < 0 ? host : "[" + host + "]";
+      case ListenAddress.Tcp tcp -> AddressFormat.hostPort(tcp.host(), tcp.port());
     };
   }
 

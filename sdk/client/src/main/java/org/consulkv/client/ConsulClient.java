@@ -238,7 +238,8 @@ public final class ConsulClient implements AutoCloseable {
       if (addresses.isEmpty()) {
         throw new IllegalArgumentException("a client needs at least one address");
       }
-      addresses.forEach(Builder::requireValid);
+      List<URI> agents = addresses.stream().map(Builder::dialable).toList();
+      agents.forEach(Builder::requireValid);
       if (http != null && usesTls() && !tls.isDefault()) {
         throw new IllegalArgumentException(
             "settings for TLS, such as CONSUL_CACERT, cannot apply to your own httpClient: remove"
@@ -250,11 +251,21 @@ public final class ConsulClient implements AutoCloseable {
           stateDirectory == null
               ? null
               : new StateDirectory(stateDirectory, scope.toString(), background::report);
-      HttpClient used = http == null ? newHttpClient() : http;
+      HttpClient used = http == null ? newHttpClient(agents) : http;
       return new ConsulClient(
-          new Transport(addresses, credentials, new TreeMap<>(scope), timeout, used, http == null),
+          new Transport(agents, credentials, new TreeMap<>(scope), timeout, used, http == null),
           background,
           state);
+    }
+
+    /// Replaces an unspecified or empty host with loopback, as Consul's clients do. The JDK would
+    /// connect to the address of the machine's name.
+    private static URI dialable(URI address) {
+      return URI.create(
+          address
+              .toString()
+              .replaceFirst("(?<=^https?://)(0\\.0\\.0\\.0(?=[:/]|$)|(?=:[0-9]))", "127.0.0.1")
+              .replaceFirst("^(https?://)\\[[0:]+]", "$1[::1]"));
     }
 
     private static void requireValid(URI address) {
@@ -276,7 +287,7 @@ public final class ConsulClient implements AutoCloseable {
       return addresses.stream().anyMatch(address -> "https".equals(address.getScheme()));
     }
 
-    private HttpClient newHttpClient() {
+    private HttpClient newHttpClient(List<URI> agents) {
       HttpClient.Builder created = HttpClient.newBuilder();
       // Only a timeout of connecting proves that a write has not reached a machine that is down.
       if (addresses.size() > 1) {
@@ -286,7 +297,7 @@ public final class ConsulClient implements AutoCloseable {
       if (usesTls()) {
         tls.applyTo(created, environment);
       }
-      environment.proxies(addresses).ifPresent(created::proxy);
+      environment.proxies(agents).ifPresent(created::proxy);
       return created.build();
     }
 

@@ -157,4 +157,13 @@ class EnvironmentTest {
   private static String echo(ConsulClient client) {
     return client.request("GET", "/v1/a", "");
   }
+
+  @Test
+  void reachesALocalAgentAtTheUnspecifiedAddress() {
+    for (String host : List.of("0.0.0.0", "http://0.0.0.0", "")) {
+      try (var client = builder("CONSUL_HTTP_ADDR=" + address.replace("127.0.0.1", host)).build()) {
+        assertThat(echo(client)).startsWith("/v1/");
+      }
+    }
+  }
 }

@@ -1,10 +1,12 @@
 package org.consulkv.cli.agent;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.net.Destinations;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
@@ -71,11 +73,15 @@ public final class TroubleshootPorts extends Command {
     if (address.isUnresolved()) {
       throw new CommandError("Invalid -host: cannot resolve \"" + host.text() + "\"");
     }
-    try (var socket = new Socket()) {
-      socket.connect(address, TIMEOUT_MILLIS);
-      return OPEN;
-    } catch (IOException e) {
-      return "is closed or unreachable: " + e.getMessage();
+    String result = "";
+    for (InetAddress one : Destinations.of(address.getAddress())) {
+      try (var socket = new Socket()) {
+        socket.connect(new InetSocketAddress(one, port), TIMEOUT_MILLIS);
+        return OPEN;
+      } catch (IOException e) {
+        result = "is closed or unreachable: " + e.getMessage();
+      }
     }
+    return result;
   }
 }

@@ -21,6 +21,7 @@ import javax.net.ssl.SSLSocketFactory;
 import jdk.net.ExtendedSocketOptions;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.TunnelHandshake;
+import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.tls.HostNames;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +145,7 @@ final class Connection {
 
   private static Socket connect(HostPort target) throws IOException {
     IOException failure = null;
-    for (InetAddress address : InetAddress.getAllByName(target.host())) {
+    for (InetAddress address : Destinations.resolve(target.host())) {
       Socket socket = new Socket(Proxy.NO_PROXY); // Avoids loading Java's SOCKS client.
       try {
         socket.connect(new InetSocketAddress(address, target.port()), CONNECT_MILLIS);

@@ -11,11 +11,14 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.ProxySettings;
 import org.consulkv.base.http.UserInfo;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,9 @@ public final class Request {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final long REFUSAL_WAIT_SECONDS = 60;
 
+  /// Commands read these before their query, so they do not count as results.
+  private static final List<String> PREPARATIONS = List.of("/v1/agent/self", "/v1/status/leader");
+
   private final ClientConfig config;
   private final AgentAddress target;
   private final @Nullable Duration timeout;
@@ -35,7 +41,7 @@ public final class Request {
   private final String method;
   private final String path;
   private final List<String> params = new ArrayList<>(4);
-  private final StringBuilder headers = new StringBuilder();
+  private final Map<String, List<String>> headers = new LinkedHashMap<>();
   private byte @Nullable [] body;
   private @Nullable Supplier<InputStream> stream;
 
@@ -86,8 +92,32 @@ public final class Request {
   }
 
   public Request header(String name, String value) {
-    headers.append(name).append(": ").append(value).append("\r\n");
+    headers.put(name, List.of(value));
     return this;
+  }
+
+  /// Sets a header of the user, in place of an earlier one and of the one that this class would
+  /// send. Its name is sent in the usual case. Has no effect without values, or on the headers that
+  /// frame the body.
+  public Request configuredHeader(String name, List<String> values) {
+    String usual = inUsualCase(name);
+    if (!values.isEmpty()
+        && !usual.equals("Content-Length")
+        && !usual.equals("Transfer-Encoding")) {
+      headers.put(usual, usual.equals("Host") ? List.of(values.getFirst()) : List.copyOf(values));
+    }
+    return this;
+  }
+
+  /// `content-TYPE` becomes `Content-Type`.
+  private static String inUsualCase(String name) {
+    char[] letters = Ascii.lower(name).toCharArray();
+    for (int i = 0; i < letters.length; i++) {
+      if (i == 0 || letters[i - 1] == '-') {
+        letters[i] = Character.toUpperCase(letters[i]);
+      }
+    }
+    return new String(letters);
   }
 
   public Request body(byte[] bytes) {
@@ -240,7 +270,7 @@ public final class Request {
     usage.add(params, response);
     if (!method.equals("GET")) {
       usage.addWrite();
-    } else if (!path.equals("/v1/agent/self")) { // which commands read to prepare their query
+    } else if (!PREPARATIONS.contains(path)) {
       usage.addRead(response);
       if (response.status() == 404 && (params.contains("recurse=") || params.contains("keys="))) {
         recordEmpty(response);
@@ -293,20 +323,20 @@ public final class Request {
     AgentAddress server = to.server();
     StringBuilder head = new StringBuilder(256);
     head.append(method).append(forwarder == null ? " " : " http://" + server.authority());
-    head.append(to.location()).append(" HTTP/1.1\r\nHost: ");
-    head.append(server.unix() ? "localhost" : server.authority());
-    head.append("\r\nUser-Agent: consul-kv\r\nConnection: close\r\n");
+    head.append(to.location()).append(" HTTP/1.1\r\n");
+    for (Map.Entry<String, List<String>> header : headersFor(server).entrySet()) {
+      for (String value : header.getValue()) {
+        head.append(header.getKey()).append(": ").append(value).append("\r\n");
+      }
+    }
     if (forwarder != null) {
       head.append(forwarder.authorizationLine());
-    }
-    if (target.isSameHost(server)) {
-      appendCredentials(head);
     }
     if (stream != null || body != null || !method.equals("GET")) {
       long length = stream != null ? streamBytes : body == null ? 0 : body.length;
       head.append("Content-Length: ").append(length).append("\r\n");
     }
-    head.append(target.isSameHost(server) ? headers : headersWithoutCredentials()).append("\r\n");
+    head.append("\r\n");
     byte[] headBytes = head.toString().getBytes(StandardCharsets.UTF_8);
     if (body != null && body.length < COPY_BYTES) {
       byte[] both = new byte[headBytes.length + body.length];
@@ -323,21 +353,32 @@ public final class Request {
     }
   }
 
-  private String headersWithoutCredentials() {
-    return headers
-        .toString()
-        .replaceAll("(?im)^(Authorization|Cookie2?|X-Consul-Token):.*\r\n", "");
+  /// Another host than the target receives no credentials, and its own name.
+  private Map<String, List<String>> headersFor(AgentAddress server) {
+    boolean isTarget = target.isSameHost(server);
+    Map<String, List<String>> all = new LinkedHashMap<>();
+    all.put("Host", List.of(server.unix() ? "localhost" : server.authority()));
+    all.put("User-Agent", List.of("consul-kv"));
+    all.put("Connection", List.of("close"));
+    if (isTarget) {
+      putCredentials(all);
+    }
+    for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+      if (isTarget || !header.getKey().matches("Host|Authorization|Cookie2?|X-Consul-Token")) {
+        all.put(header.getKey(), header.getValue());
+      }
+    }
+    return all;
   }
 
-  private void appendCredentials(StringBuilder head) {
+  private void putCredentials(Map<String, List<String>> all) {
     if (!config.token().isEmpty()) {
-      head.append("X-Consul-Token: ").append(config.token()).append("\r\n");
+      all.put("X-Consul-Token", List.of(config.token()));
     }
     if (!target.userInfo().isEmpty()) {
-      head.append("Authorization: ").append(UserInfo.basicAuthorization(target.userInfo()));
-      head.append("\r\n");
+      all.put("Authorization", List.of(UserInfo.basicAuthorization(target.userInfo())));
     } else if (!config.basicAuth().isEmpty()) {
-      head.append("Authorization: Basic ").append(base64(config.basicAuth())).append("\r\n");
+      all.put("Authorization", List.of("Basic " + base64(config.basicAuth())));
     }
   }
 

@@ -24,6 +24,7 @@ public final class HttpHandler implements WatchHandler {
 
   /// @param url with the scheme `http` or `https`
   /// @param method such as `POST`
+  /// @param headers replace those with the same name that would be sent otherwise
   /// @param timeout the time limit for a request
   public HttpHandler(
       String url,
@@ -46,7 +47,7 @@ public final class HttpHandler implements WatchHandler {
             .header("Content-Type", "application/json")
             .header("X-Consul-Index", cursor)
             .body(result::open, result.length());
-    headers.forEach((name, values) -> values.forEach(text -> request.header(name, text)));
+    headers.forEach(request::configuredHeader);
     AtomicBoolean accepted = new AtomicBoolean();
     Thread sender = Thread.startVirtualThread(() -> accepted.set(send(request)));
     try {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
@@ -107,7 +108,7 @@ public final class Watch extends ClientCommand {
     WatchQuery query = WatchQuery.of(spec());
     refuseFlagsOfOtherTypes();
     checkExtensions(arguments);
-    client.get("/v1/agent/self").sendOk().close();
+    requireAgent(client);
     try (var interrupt = InterruptHandler.exitsWith(ExitCode.OK)) {
       WatchHandler handler = handler(arguments, terminal);
       if (handler instanceof ScriptHandler script) {
@@ -123,6 +124,16 @@ public final class Watch extends ClientCommand {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
+    }
+  }
+
+  /// Fails at once if no agent answers, which the watch would retry forever. The request needs no
+  /// permission. An error of the cluster is left to the watch, because it may pass.
+  private static void requireAgent(Client client) {
+    try (Response response = client.request("GET", "/v1/status/leader").send()) {
+      if (response.status() < 500) {
+        response.expect(200);
+      }
     }
   }
 

@@ -147,4 +147,12 @@ class ClientTest {
     assertThat(shell.err())
         .isEqualTo("Error connecting to Consul agent: invalid port in address \"x:port\"\n");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0", "http://0.0.0.0", "[::]", ""})
+  void reachesALocalAgentAtTheUnspecifiedAddress(String host) {
+    agent.on("PUT /v1/agent/reload", 200, "");
+    String address = agent.address().replace("127.0.0.1", host);
+    assertThat(new CliRunner().with("CONSUL_HTTP_ADDR", address).run("reload")).isZero();
+  }
 }

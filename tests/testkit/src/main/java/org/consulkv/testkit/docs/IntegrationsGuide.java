@@ -13,7 +13,7 @@ public final class IntegrationsGuide {
   /// Returns the text of a file, without the line that names it.
   public static String file(String name) throws IOException {
     Matcher block =
-        Pattern.compile("(?s)```\\w+\n# " + Pattern.quote(name) + "\n(.*?)```").matcher(page());
+        Pattern.compile("(?s)```\\w+\n# " + Pattern.quote(name) + "\n(.*?)```").matcher(read(PAGE));
     if (!block.find()) {
       throw new AssertionError(PAGE + " has no file " + name);
     }
@@ -25,13 +25,14 @@ public final class IntegrationsGuide {
     return file(name + "-policy.hcl");
   }
 
-  private static String page() throws IOException {
+  /// Reads a page by its path in the repository.
+  static String read(String page) throws IOException {
     for (Path root = Path.of("").toAbsolutePath(); root != null; root = root.getParent()) {
-      if (Files.exists(root.resolve(PAGE))) {
-        return Files.readString(root.resolve(PAGE));
+      if (Files.exists(root.resolve(page))) {
+        return Files.readString(root.resolve(page));
       }
     }
-    throw new AssertionError(PAGE + " is not found from the working directory");
+    throw new AssertionError(page + " is not found from the working directory");
   }
 
   private IntegrationsGuide() {}

@@ -1,0 +1,49 @@
+package org.consulkv.cli.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.cli.FakeAgent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HttpHandlerTest {
+  @Test
+  void sendsConfiguredHeadersInPlaceOfItsOwn(@TempDir Path folder) throws IOException {
+    Map<String, List<String>> headers =
+        Map.of(
+            "host", List.of("a.example", "b.example"),
+            "content-type", List.of("text/plain"),
+            "User-Agent", List.of("mine"),
+            "Authorization", List.of("Bearer t"),
+            "x-KEY", List.of("1", "2"),
+            "Content-Length", List.of("99"),
+            "Transfer-Encoding", List.of("chunked"));
+    List<String> errors = new ArrayList<>();
+    try (FakeAgent server = new FakeAgent().otherwise(200, "");
+        var result = new WatchResult(folder)) {
+      String url = "http://u:p@" + server.address() + "/hook";
+      result.write("{}");
+      new HttpHandler(url, "POST", headers, true, Duration.ofSeconds(20), errors::add)
+          .handle("7", result);
+      assertThat(errors).isEmpty();
+      assertThat(server.lastHead().strip().lines())
+          .containsExactlyInAnyOrder(
+              "POST /hook HTTP/1.1",
+              "Host: a.example",
+              "User-Agent: mine",
+              "Authorization: Bearer t",
+              "Connection: close",
+              "Content-Length: 2",
+              "Content-Type: text/plain",
+              "X-Consul-Index: 7",
+              "X-Key: 1",
+              "X-Key: 2");
+    }
+  }
+}
