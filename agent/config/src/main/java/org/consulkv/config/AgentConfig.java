@@ -216,10 +216,7 @@ public record AgentConfig(
       boolean bootstrap = values.flag("bootstrap");
       int expect = values.integer("bootstrap_expect");
       ConfigValidation.requireNotNegative("bootstrap_expect", expect);
-      if (dev && bootstrap) {
-        throw new ConfigException("'bootstrap = true' not allowed in dev mode");
-      }
-      if (dev && expect > 0) {
+      if (dev && expect > 1) {
         throw new ConfigException("'bootstrap_expect > 0' not allowed in dev mode");
       }
       if (bootstrap && !server) {
@@ -228,7 +225,7 @@ public record AgentConfig(
       if (expect > 0 && !server) {
         throw new ConfigException("'bootstrap_expect > 0' requires 'server = true'");
       }
-      if (expect > 0 && bootstrap) {
+      if (expect > 1 && bootstrap) {
         throw new ConfigException(
             "'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive");
       }
@@ -289,19 +286,27 @@ public record AgentConfig(
   ///   of Consul's streaming backend
   public record QueryConfig(
       Duration defaultTime, Duration maxTime, Duration discoveryMaxStale, boolean streaming) {
+    /// The default of `default_query_time`.
+    public static final Duration STANDARD_TIME = Duration.ofMinutes(5);
+
+    /// The default of `max_query_time`.
+    public static final Duration STANDARD_MAX_TIME = Duration.ofMinutes(10);
 
     public QueryConfig {
       ConfigValidation.requirePositive("default_query_time", defaultTime);
       ConfigValidation.requirePositive("max_query_time", maxTime);
-      if (maxTime.compareTo(defaultTime) < 0) {
-        maxTime = defaultTime;
-      }
     }
 
     static QueryConfig of(ConfigValues values) {
+      Duration defaultTime = values.duration("default_query_time");
+      Duration maxTime = values.duration("max_query_time");
+      boolean isLimited =
+          !values.has("default_query_time")
+              && maxTime.isPositive()
+              && maxTime.compareTo(defaultTime) < 0;
       return new QueryConfig(
-          values.duration("default_query_time"),
-          values.duration("max_query_time"),
+          isLimited ? maxTime : defaultTime,
+          maxTime,
           values.duration("discovery_max_stale"),
           values.flag("use_streaming_backend"));
     }

@@ -1,7 +1,9 @@
 package org.consulkv.membership;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,6 +28,12 @@ public record ServerInfo(
     boolean bootstrap,
     String build,
     SortedMap<String, String> tags) {
+  /// The tag for `max_query_time` in milliseconds; absent if that is not below its default.
+  public static final String MAX_WAIT_TAG = "ckv_max_wait";
+
+  /// The same for `default_query_time`.
+  public static final String DEFAULT_WAIT_TAG = "ckv_wait";
+
   public ServerInfo {
     tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
   }
@@ -38,5 +46,15 @@ public record ServerInfo(
   public ServerInfo withoutVote() {
     return new ServerInfo(
         id, name, datacenter, address, alive, false, expect, bootstrap, build, tags);
+  }
+
+  /// The time after which this server ends a blocking query; empty if it announces none.
+  ///
+  /// @param requested zero or less if the query names no wait
+  public Optional<Duration> waitLimit(Duration requested) {
+    String millis = tags.get(requested.isPositive() ? MAX_WAIT_TAG : DEFAULT_WAIT_TAG);
+    return millis != null && millis.matches("[0-9]{1,9}")
+        ? Optional.of(Duration.ofMillis(Long.parseLong(millis)))
+        : Optional.empty();
   }
 }

@@ -189,7 +189,7 @@ record ClusterNode(
       ReloadableConfig reloadable,
       AgentTokens tokens,
       StartRollback rollback) {
-    RpcClient rpc = network.client(reloadable::tls);
+    RpcClient rpc = network.client(config.addresses().source(), reloadable::tls);
     rollback.add(rpc::close);
     cluster.guard(rpc);
     if (config.rpcTls().autoEncrypt().tls()) {

@@ -223,6 +223,7 @@ public final class HttpServer implements AutoCloseable {
             new SystemRandomSource(),
             config.defaultWait(),
             config.maxWait(),
+            requested -> agent.router().waitLimit(requested),
             agent.metrics().counter(CounterMetric.RPC_QUERY),
             views);
     agent

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.LogStatus.Peer;
@@ -76,7 +77,8 @@ final class RaftRpc implements AutoCloseable {
         methods,
         server::close,
         RpcConnections.start(
-            "raft-rpc", config.tls(), limits.withTimeout(maxWait), addresses::isReachable),
+                "raft-rpc", config.tls(), limits.withTimeout(maxWait), addresses::isReachable)
+            .from(new SourceAddress(config.bind().getAddress())),
         peerFilter,
         config.observer());
   }

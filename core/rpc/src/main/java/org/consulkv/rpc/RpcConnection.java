@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLHandshakeException;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcClient.PeerCheck;
 import org.consulkv.ports.rpc.RpcException;
@@ -80,6 +81,7 @@ final class RpcConnection {
   /// @param ended called on the loop before the calls fail, so that no further calls use this
   ///   connection
   RpcConnection(
+      SourceAddress source,
       InetSocketAddress to,
       EventLoop loop,
       @Nullable RpcTls tls,
@@ -99,7 +101,7 @@ final class RpcConnection {
       checked = probe.handle((answer, error) -> probed(check, answer, error));
       send(probe);
     }
-    run(this::connect);
+    run(() -> connect(source));
   }
 
   /// Sends the calls that have waited for the check, or fails them.
@@ -141,7 +143,9 @@ final class RpcConnection {
     }
   }
 
-  private void connect() {
+  private void connect(SourceAddress source) {
+    InetSocketAddress remote =
+        to.isUnresolved() ? new InetSocketAddress(to.getHostString(), to.getPort()) : to;
     ChannelFuture connecting =
         new Bootstrap()
             .group(loop)
@@ -155,8 +159,7 @@ final class RpcConnection {
                     prepare(opened.pipeline());
                   }
                 })
-            .connect(
-                to.isUnresolved() ? new InetSocketAddress(to.getHostString(), to.getPort()) : to);
+            .connect(remote, source.toward(remote));
     channel = connecting.channel();
     var _ =
         connecting.addListener(done -> {

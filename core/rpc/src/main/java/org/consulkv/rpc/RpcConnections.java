@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -39,6 +40,7 @@ public final class RpcConnections implements RpcClient {
   private volatile @Nullable PeerCheck peerCheck;
   private volatile boolean closed;
   private volatile boolean separatesLargeRequests;
+  private volatile SourceAddress source = SourceAddress.ANY;
 
   private RpcConnections(
       EventLoopGroup loops,
@@ -85,6 +87,12 @@ public final class RpcConnections implements RpcClient {
   /// which may therefore overtake them. For a client agent, whose calls are those of many clients.
   public RpcConnections separatingLargeRequests() {
     separatesLargeRequests = true;
+    return this;
+  }
+
+  /// Sets the address that later connections come from.
+  public RpcConnections from(SourceAddress address) {
+    source = address;
     return this;
   }
 
@@ -175,7 +183,13 @@ public final class RpcConnections implements RpcClient {
   private RpcConnection connect(Peer to) {
     EventLoop loop = loops.next();
     return new RpcConnection(
-        to.address(), loop, tlsFor(to), limits, peerCheck, ended -> connections.remove(to, ended));
+        source,
+        to.address(),
+        loop,
+        tlsFor(to),
+        limits,
+        peerCheck,
+        ended -> connections.remove(to, ended));
   }
 
   @Override
@@ -207,7 +221,7 @@ public final class RpcConnections implements RpcClient {
     if (refusal.isPresent()) {
       throw new RpcException(Reason.UNREACHABLE, refusal.get());
     }
-    return StreamCall.exchange(to.address(), method, request, tlsFor(to), limits);
+    return StreamCall.exchange(source, to.address(), method, request, tlsFor(to), limits);
   }
 
   /// Closes all connections; calls in progress fail.

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import javax.net.ssl.SSLSocket;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -35,6 +36,7 @@ final class StreamCall extends InputStream {
 
   /// Sends the whole request and returns when the response begins.
   static StreamCall exchange(
+      SourceAddress source,
       InetSocketAddress to,
       String method,
       InputStream request,
@@ -42,7 +44,7 @@ final class StreamCall extends InputStream {
       RpcLimits limits)
       throws IOException {
     Socket plain = new Socket();
-    Socket socket = connect(plain, to, tls, limits);
+    Socket socket = connect(plain, source, to, tls, limits);
     try {
       send(
           new StalledWriteDetector(socket.getOutputStream(), plain, limits.stallTimeout()),
@@ -61,11 +63,19 @@ final class StreamCall extends InputStream {
   }
 
   private static Socket connect(
-      Socket socket, InetSocketAddress to, @Nullable RpcTls tls, RpcLimits limits) {
+      Socket socket,
+      SourceAddress source,
+      InetSocketAddress to,
+      @Nullable RpcTls tls,
+      RpcLimits limits) {
     try {
-      socket.connect(
-          to.isUnresolved() ? new InetSocketAddress(to.getHostString(), to.getPort()) : to,
-          (int) limits.connectTimeout().toMillis());
+      InetSocketAddress remote =
+          to.isUnresolved() ? new InetSocketAddress(to.getHostString(), to.getPort()) : to;
+      InetSocketAddress local = source.toward(remote);
+      if (local != null) {
+        socket.bind(local);
+      }
+      socket.connect(remote, (int) limits.connectTimeout().toMillis());
       socket.setSoTimeout((int) limits.stallTimeout().toMillis()); // heartbeats are more frequent
       socket.setTcpNoDelay(true);
       return tls == null ? socket : encrypted(socket, to, tls);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.config.address.ListenAddress;
@@ -37,6 +38,11 @@ public record AddressConfig(
     http = List.copyOf(http);
     https = List.copyOf(https);
     dns = List.copyOf(dns);
+  }
+
+  /// The address from which this agent calls the server port of others.
+  public SourceAddress source() {
+    return SourceAddress.of(bind);
   }
 
   public static AddressConfig of(ConfigValues values, Host host, PortConfig ports) {

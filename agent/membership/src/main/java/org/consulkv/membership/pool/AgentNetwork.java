@@ -3,6 +3,7 @@ package org.consulkv.membership.pool;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.net.PoolConfig;
 import org.consulkv.gossip.net.PoolListener;
@@ -34,8 +35,9 @@ public interface AgentNetwork {
         }
 
         @Override
-        public RpcClient client(Supplier<Optional<RpcTls>> tls) {
+        public RpcClient client(SourceAddress source, Supplier<Optional<RpcTls>> tls) {
           return RpcConnections.start("rpc-client", tls, RpcLimits.DEFAULT)
+              .from(source)
               .separatingLargeRequests();
         }
       };
@@ -50,5 +52,5 @@ public interface AgentNetwork {
       throws IOException;
 
   /// @param tls read again for every connection
-  RpcClient client(Supplier<Optional<RpcTls>> tls);
+  RpcClient client(SourceAddress source, Supplier<Optional<RpcTls>> tls);
 }

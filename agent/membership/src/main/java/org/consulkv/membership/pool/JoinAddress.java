@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.gossip.swim.Address;
 
@@ -40,7 +41,7 @@ record JoinAddress(String host, int port) {
     List<Address> all = new ArrayList<>();
     LOOKUPS.acquireUninterruptibly();
     try {
-      for (InetAddress one : InetAddress.getAllByName(host)) {
+      for (InetAddress one : Destinations.resolve(host)) {
         all.add(new Address(Bytes.owning(one.getAddress()), port));
       }
     } finally {

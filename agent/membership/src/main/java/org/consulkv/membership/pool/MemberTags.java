@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.environment.Version;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.MemberStatus;
@@ -94,6 +95,23 @@ public final class MemberTags {
       tags.put("read_replica", "1");
       tags.put("nonvoter", "1");
     }
+    if (!wan) {
+      addWait(
+          tags, ServerInfo.MAX_WAIT_TAG, config.queries().maxTime(), QueryConfig.STANDARD_MAX_TIME);
+      addWait(
+          tags,
+          ServerInfo.DEFAULT_WAIT_TAG,
+          config.queries().defaultTime(),
+          QueryConfig.STANDARD_TIME);
+    }
+  }
+
+  /// Client agents apply these limits to the blocking queries that they answer from their cache.
+  private static void addWait(
+      Map<String, String> tags, String tag, Duration wait, Duration standard) {
+    if (wait.compareTo(standard) < 0) {
+      tags.put(tag, Long.toString(wait.toMillis()));
+    }
   }
 
   /// Adds a server's mode for the agents of Consul to its tags.
@@ -146,6 +164,8 @@ public final class MemberTags {
     shown.remove(RELEASE);
     shown.remove(PROTOCOL);
     shown.remove(TAKEOVER);
+    shown.remove(ServerInfo.MAX_WAIT_TAG);
+    shown.remove(ServerInfo.DEFAULT_WAIT_TAG);
     shown.remove(CLUSTER);
     return shown;
   }

@@ -176,6 +176,16 @@ public final class Router implements AutoCloseable {
     return !directory.servers(datacenter).isEmpty();
   }
 
+  /// The shortest time after which a server of this datacenter ends a blocking query.
+  ///
+  /// @see ServerInfo#waitLimit
+  public Optional<Duration> waitLimit(Duration requested) {
+    return directory.servers(config.datacenter()).stream()
+        .filter(ServerInfo::alive)
+        .flatMap(server -> server.waitLimit(requested).stream())
+        .min(Duration::compareTo);
+  }
+
   /// The current time, for [RoutedCall#sinceNanos].
   public long nanos() {
     return clock.nanos();

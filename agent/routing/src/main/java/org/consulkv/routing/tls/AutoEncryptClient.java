@@ -144,7 +144,9 @@ public final class AutoEncryptClient {
     }
     Collections.rotate(known, (int) randomSource.below(known.size()));
     List<String> errors = new ArrayList<>();
-    try (RpcClient rpc = RpcConnections.start("auto-encrypt", tls::calls, RpcLimits.DEFAULT)) {
+    try (RpcClient rpc =
+        RpcConnections.start("auto-encrypt", tls::calls, RpcLimits.DEFAULT)
+            .from(config.addresses().source())) {
       for (ServerInfo server : known) {
         try {
           return rpc.call(server.address(), SIGN.name(), request, TIMEOUT).join();

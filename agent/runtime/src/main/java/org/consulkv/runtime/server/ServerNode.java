@@ -120,7 +120,8 @@ public record ServerNode(
     }
     RpcClient rpc =
         RpcConnections.start(
-            "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable());
+                "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable())
+            .from(config.addresses().source());
     rollback.add(rpc::close);
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
     rollback.add(servers::close);

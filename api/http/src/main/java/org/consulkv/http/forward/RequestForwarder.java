@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
@@ -153,6 +154,9 @@ public final class RequestForwarder implements Forwarder {
       boolean read = request.methodName().equals("GET");
       boolean immediate = read && !request.query().has("index");
       Duration timeout = agent.config().limits().rpcClientTimeout();
+      if (read && blocks() && !request.waitIsOverridden()) {
+        requestedWait().ifPresent(this::applyOwnWait);
+      }
       ForwardedRequest forwarded = forwarded(hop, request.target());
       boolean waitsForChange = read && blocks();
       Duration wait = waitsForChange ? longestWait() : Duration.ZERO;
@@ -187,11 +191,25 @@ public final class RequestForwarder implements Forwarder {
       return ApiCalls.API.encodeRequest(query.waiting(Duration.ofNanos(leftNanos)));
     }
 
+    /// If this agent's settings change the wait, it asks for the changed one. Otherwise the other
+    /// agent could wait for longer than the call.
+    private void applyOwnWait(Duration requested) {
+      Duration wait = waits.effective(requested);
+      if (!wait.equals(requested.isPositive() ? requested : QueryConfig.STANDARD_TIME)) {
+        request.overrideParameter("wait", wait.toNanos() + "ns");
+      }
+    }
+
     private Duration longestWait() {
+      return requestedWait().map(waits::longest).orElse(Duration.ZERO);
+    }
+
+    /// Empty if the query is malformed; the other agent returns that error.
+    private Optional<Duration> requestedWait() {
       try {
-        return waits.longest(ReadOptions.of(request.query()).maxWait());
-      } catch (ApiException e) {
-        return Duration.ZERO; // the other agent returns the error
+        return Optional.of(ReadOptions.of(request.query()).maxWait());
+      } catch (ApiException _) {
+        return Optional.empty();
       }
     }
 

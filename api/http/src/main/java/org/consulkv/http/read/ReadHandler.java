@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.cache.view.ViewReads;
 import org.consulkv.http.listener.PendingResponse;
@@ -41,6 +42,7 @@ public final class ReadHandler {
 
   private final Supplier<ReplicaStatus.Contact> contact;
   private final WaitTimes times;
+  private final Function<Duration, Optional<Duration>> serverLimit;
   private final Counter queries;
 
   private final ViewReads views;
@@ -51,14 +53,17 @@ public final class ReadHandler {
       new CachedReadHistory(() -> HeapShare.RESPONSES.bytes() / 8);
 
   /// @param contact reports when this agent last heard from the leader
+  /// @param serverLimit the time after which servers end a query that requests a given wait
   public ReadHandler(
       Supplier<ReplicaStatus.Contact> contact,
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,
+      Function<Duration, Optional<Duration>> serverLimit,
       Counter queries,
       ViewReads views) {
     this.views = views;
+    this.serverLimit = serverLimit;
     this.contact = contact;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
@@ -116,7 +121,8 @@ public final class ReadHandler {
     if (ViewedRequests.includes(request)
         && read instanceof ViewRead<?, T> viewed
         && viewed.subject().filter(subject -> ViewedRead.applies(options, subject)).isPresent()) {
-      new ViewedRead<T>(this, request, options, query).start(views, viewed, encoder);
+      new ViewedRead<T>(this, request, options, withinServerLimit(options, query))
+          .start(views, viewed, encoder);
       return;
     }
     Reader<ReadResult<T>> reader =
@@ -124,6 +130,19 @@ public final class ReadHandler {
             ? new BlockedRead<>(this, request, options)
             : new ImmediateRead<>(request, options);
     request.api().gateway().run(request.admitted(), read, query, encoder, reader);
+  }
+
+  /// A query that the cache answers waits no longer than it would on a server.
+  private QueryOptions withinServerLimit(ReadOptions options, QueryOptions query) {
+    if (!query.blocks()) {
+      return query;
+    }
+    return serverLimit
+        .apply(options.maxWait())
+        .filter(limit -> limit.toNanos() < query.waitNanos())
+        .map(limit -> Duration.ofNanos(Math.min(query.waitNanos(), times.withExtra(limit))))
+        .map(wait -> query.blocking(query.index(), wait))
+        .orElse(query);
   }
 
   /// The options for the gateway, with the wait of a blocking query.

@@ -43,6 +43,7 @@ public final class ApiRequest implements Admission {
   private final Route.@Nullable Method method;
   private final RequestPath path;
   private String target;
+  private boolean waitIsOverridden;
 
   private final @Nullable RequestOrigin origin;
   private QueryString query = QueryString.EMPTY;
@@ -245,8 +246,14 @@ public final class ApiRequest implements Admission {
 
   /// Changes a parameter for the agent that the request is forwarded to.
   public void overrideParameter(String name, String value) {
+    waitIsOverridden |= name.equals("wait");
     String[] parts = target.split("\\?", 2);
     target = parts[0] + "?" + name + "=" + value + (parts.length < 2 ? "" : "&" + parts[1]);
+  }
+
+  /// Whether [#overrideParameter] has changed `wait`.
+  public boolean waitIsOverridden() {
+    return waitIsOverridden;
   }
 
   /// The caller as of the last authentication.

@@ -7,6 +7,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.rpc.RpcTls;
 
@@ -29,10 +30,15 @@ public record ConsulServer(
           .getBytes(StandardCharsets.ISO_8859_1);
 
   /// Blocks for a few seconds at most.
-  static ConsulServer probe(String node, InetSocketAddress address, Optional<RpcTls> tls) {
+  static ConsulServer probe(
+      String node, SourceAddress source, InetSocketAddress address, Optional<RpcTls> tls) {
     String text = AddressFormat.hostPort(address);
     boolean connected = false;
     try (var socket = new Socket(Proxy.NO_PROXY)) {
+      InetSocketAddress local = source.toward(address);
+      if (local != null) {
+        socket.bind(local);
+      }
       socket.connect(address, TIMEOUT_MILLIS);
       connected = true;
       socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.membership.ServerDirectory;
@@ -69,6 +70,7 @@ public final class ModeController implements AutoCloseable {
 
   private final ClusterMembership cluster;
   private final ServerDirectory servers;
+  private final SourceAddress source;
   private final Optional<Path> file;
   private final Timers timers;
   private final List<Runnable> onHidden = new CopyOnWriteArrayList<>();
@@ -97,11 +99,13 @@ public final class ModeController implements AutoCloseable {
   ModeController(
       ClusterMembership cluster,
       ServerDirectory servers,
+      SourceAddress source,
       Optional<Path> dataDirectory,
       boolean standby,
       Timers timers) {
     this.cluster = cluster;
     this.servers = servers;
+    this.source = source;
     this.timers = timers;
     file = dataDirectory.map(directory -> directory.resolve(FILE));
     Optional<Mode> former = file.flatMap(it -> read(it.resolveSibling(SETTLED_FILE), Mode::parse));
@@ -242,10 +246,10 @@ public final class ModeController implements AutoCloseable {
                 .toList());
   }
 
-  private static CompletableFuture<ConsulServer> probe(
+  private CompletableFuture<ConsulServer> probe(
       String node, InetSocketAddress address, Optional<RpcTls> tls) {
     return CompletableFuture.supplyAsync(
-        () -> ConsulServer.probe(node, address, tls), Thread::startVirtualThread);
+        () -> ConsulServer.probe(node, source, address, tls), Thread::startVirtualThread);
   }
 
   private void updateSoon() {

@@ -26,6 +26,7 @@ public final class TakeoverSetup {
         new ModeController(
             parts.cluster(),
             parts.servers(),
+            parts.config().addresses().source(),
             parts.dependencies().identity().directory().map(DataDirectory::path),
             parts.config().consulClients().standby(),
             parts.dependencies().timers());

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.net.SourceAddress;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.net.PoolConfig;
 import org.consulkv.gossip.net.PoolListener;
@@ -106,8 +107,8 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
   }
 
   @Override
-  public RpcClient client(Supplier<Optional<RpcTls>> tls) {
-    return new CountingClient(RpcConnections.on(rpc, tls, RpcLimits.DEFAULT));
+  public RpcClient client(SourceAddress source, Supplier<Optional<RpcTls>> tls) {
+    return new CountingClient(RpcConnections.on(rpc, tls, RpcLimits.DEFAULT).from(source));
   }
 
   @Override
