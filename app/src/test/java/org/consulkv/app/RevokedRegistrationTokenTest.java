@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.UUID;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.cli.client.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -279,12 +280,13 @@ class RevokedRegistrationTokenTest {
   }
 
   @Test
-  void aDeregistrationNeedsOnlyOneOfTheTwoTokens() throws IOException {
+  void aDeregistrationSucceedsWithoutTheAgentTokenOrThatOfTheRegistration() throws IOException {
     JsonNode agentToken = nodeToken("rotating");
     try (var agent = new TestAgent(clientSettings("rotating", agentToken))) {
       Await.until(() -> read("health/node/rotating").toString().contains("serfHealth"));
       Instance first = withTtl(agent);
       Instance second = withTtl(agent);
+      Instance third = withTtl(agent);
 
       delete(first.registration);
       put(agent, ROOT, "agent/service/deregister/" + first.name, "");
@@ -293,6 +295,30 @@ class RevokedRegistrationTokenTest {
       delete(agentToken);
       put(agent, ROOT, "agent/service/deregister/" + second.name, "");
       second.await(false);
+
+      delete(third.registration);
+      put(agent, secret(third.token()), "agent/service/deregister/" + third.name, "");
+      third.await(false);
+    }
+  }
+
+  @Test
+  void aServerNeedsNoAgentTokenToReportAFailure() {
+    Instance instance = new Instance(server, "'TTL':'1h','Status':'passing'");
+    put(server, ROOT, "agent/token/agent", "{'Token':''}");
+    try {
+      delete(instance.registration);
+
+      assertThat(server.agent.registrations().heartbeat(instance.name, CheckStatus.CRITICAL, ""))
+          .isTrue();
+
+      instance.await(false);
+    } finally {
+      put(
+          server,
+          ROOT,
+          "agent/token/agent",
+          "{'Token':'%s'}".formatted(secret(nodeToken("node1"))));
     }
   }
 }

@@ -164,7 +164,7 @@ public final class LocalState implements CheckListener {
       if (replacesChecks) {
         removed.addAll(idsOf(service.id()));
         newChecks.forEach(check -> removed.remove(check.id()));
-        removed.forEach(this::remove);
+        removed.forEach(id -> remove(id, service.token()));
       }
       if (old != null && !old.service().name().equals(service.service().name())) {
         rename(service);
@@ -236,8 +236,9 @@ public final class LocalState implements CheckListener {
 
   /// Removes a service with its checks.
   ///
+  /// @param caller the token of the caller who removes it; empty for none
   /// @return the ids of these checks; empty if there is no such service
-  Optional<Set<String>> removeService(String id) {
+  Optional<Set<String>> removeService(String id, String caller) {
     Set<String> removed;
     synchronized (this) {
       LocalService service = services.remove(id);
@@ -246,10 +247,13 @@ public final class LocalState implements CheckListener {
       }
       removed = new TreeSet<>(idsOf(id));
       for (String check : removed) {
-        remove(check);
+        remove(check, caller);
         unsynced.remove(new OfCheck(check)); // the catalog removes it with its service
       }
-      unsynced.addRemoved(new OfService(id), service.service().name(), plan().token(service));
+      unsynced.addRemoved(
+          new OfService(id),
+          service.service().name(),
+          removalTokens(plan().token(service), caller));
     }
     changes.services(Set.of(id));
     changes.checksOf(id);
@@ -258,21 +262,25 @@ public final class LocalState implements CheckListener {
   }
 
   /// @return whether the check existed
-  boolean removeCheck(String id) {
+  boolean removeCheck(String id, String caller) {
     LocalCheck check;
     synchronized (this) {
       check = checks.get(id);
       if (check == null) {
         return false;
       }
-      remove(id);
+      remove(id, caller);
     }
     changes.checksOf(check.serviceId());
     changes.unsynced();
     return true;
   }
 
-  private void remove(String id) {
+  private List<String> removalTokens(String ofRegistration, String caller) {
+    return Stream.of(ofRegistration, tokens.registration(caller, false)).distinct().toList();
+  }
+
+  private void remove(String id, String caller) {
     LocalCheck check = checks.remove(id);
     if (check != null) {
       removeFromService(check);
@@ -281,7 +289,8 @@ public final class LocalState implements CheckListener {
       deferrals.cancel(id);
       heartbeatTokens.remove(id);
       boolean _ = unlisted.remove(id);
-      unsynced.addRemoved(new OfCheck(id), ownerOf(check), plan().token(check));
+      unsynced.addRemoved(
+          new OfCheck(id), ownerOf(check), removalTokens(plan().token(check), caller));
     }
   }
 
@@ -560,9 +569,9 @@ public final class LocalState implements CheckListener {
     return others;
   }
 
-  /// The token with which a removed item was written.
-  public synchronized Optional<String> removalToken(CatalogItem item) {
-    return unsynced.removalToken(item);
+  /// The tokens of a removed item's registration, and of the caller who has removed it.
+  public synchronized List<String> removalTokens(CatalogItem item) {
+    return unsynced.removalTokens(item);
   }
 
   /// The name of a service's entry in the catalog, if that has a former name, address or port.

@@ -296,11 +296,16 @@ public final class Registrations {
   }
 
   /// Removes a service with its checks and its sidecar. Does nothing if it does not exist.
-  public synchronized void deregisterService(String id) {
+  public void deregisterService(String id) {
+    deregisterService(id, "");
+  }
+
+  /// @param token the caller's, which writes the removal if no other token may
+  public synchronized void deregisterService(String id, String token) {
     if (files != null) {
       files.removeService(id);
     }
-    Optional<Set<String>> checks = state.removeService(id);
+    Optional<Set<String>> checks = state.removeService(id, token);
     if (checks.isEmpty()) {
       LOG.atWarn().addKeyValue("service", id).log("failed to deregister service: not registered");
       return;
@@ -310,12 +315,17 @@ public final class Registrations {
     state
         .service(Sidecar.idFor(id))
         .filter(LocalService::isSidecar)
-        .ifPresent(sidecar -> deregisterService(sidecar.id()));
+        .ifPresent(sidecar -> deregisterService(sidecar.id(), token));
   }
 
   /// Removes a check. Does nothing if it does not exist.
-  public synchronized void deregisterCheck(String id) {
-    if (state.removeCheck(id)) {
+  public void deregisterCheck(String id) {
+    deregisterCheck(id, "");
+  }
+
+  /// @param token as for [#deregisterService(String, String)]
+  public synchronized void deregisterCheck(String id, String token) {
+    if (state.removeCheck(id, token)) {
       stop(id);
       LOG.atDebug().addKeyValue("check", id).log("removed check");
     }
@@ -358,7 +368,8 @@ public final class Registrations {
 
   private void maintain(boolean enable, LocalCheck check) {
     if (!enable) {
-      deregisterCheck(check.id());
+      deregisterCheck(
+          check.id(), check.token().equals(LocalCheck.FROM_LEADER) ? "" : check.token());
     } else if (state.check(check.id()).isEmpty()) {
       budget.admit(check);
       if (files != null) {

@@ -23,8 +23,8 @@ final class UnsyncedItems {
   private final Map<CatalogItem, Long> versions = new LinkedHashMap<>();
   private final Map<CatalogItem, String> owners = new HashMap<>();
 
-  /// The tokens with which removed items were written.
-  private final Map<CatalogItem, String> removalTokens = new HashMap<>();
+  /// The tokens that may permit the removal of an item if the agent's token does not.
+  private final Map<CatalogItem, List<String>> removalTokens = new HashMap<>();
 
   private long version;
 
@@ -70,14 +70,14 @@ final class UnsyncedItems {
   /// Adds an item that was removed locally.
   ///
   /// @param owner the name of the service that it belonged to; empty for the node
-  /// @param token with which it was written
-  void addRemoved(CatalogItem item, String owner, String token) {
+  /// @param tokens that of its registration, and that of the caller who has removed it
+  void addRemoved(CatalogItem item, String owner, List<String> tokens) {
     if (unsent.contains(item)) {
       remove(item);
     } else {
       addChanged(item, false);
       owners.put(item, owner);
-      removalTokens.put(item, token);
+      removalTokens.put(item, tokens);
     }
   }
 
@@ -86,8 +86,8 @@ final class UnsyncedItems {
     return owners.getOrDefault(item, "");
   }
 
-  Optional<String> removalToken(CatalogItem item) {
-    return Optional.ofNullable(removalTokens.get(item));
+  List<String> removalTokens(CatalogItem item) {
+    return removalTokens.getOrDefault(item, List.of());
   }
 
   void add(CatalogItem item) {

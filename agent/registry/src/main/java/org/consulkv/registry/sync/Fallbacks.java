@@ -22,6 +22,8 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes what it can of a step that the servers have refused. The token of a registration may be
 /// deleted long before its service fails, and the catalog must not list the instance as passing
@@ -35,13 +37,16 @@ import org.consulkv.state.catalog.Check;
 ///   service it sets another check of that service to critical, or else removes the instance.
 /// - A **service** whose entry has a former name, address or port is removed with the agent's
 ///   token.
-/// - A **removal**, for which the agent's token was refused, with the token of the removed item.
+/// - A **removal**, for which the agent's token was refused, with the token of the registration and
+///   then with that of the caller who has removed the item.
 ///
 /// Invariant: the agent's token only takes instances out of discovery, which `node:write` permits
 /// anyway. Whatever lists an instance needs a token of the service.
 ///
 /// Threading: immutable. One step makes one call at a time.
 record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.anti_entropy");
+
   /// The errors that changed nothing, and after which other writes may succeed. A full server still
   /// accepts removals.
   private static final List<ErrorKind> REFUSALS =
@@ -65,7 +70,8 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
   CompletableFuture<Boolean> write(SyncStep refused, CatalogItem item) {
     if (refused.command() instanceof Deregister removal) {
       List<String> other =
-          state.removalToken(item).filter(token -> !token.equals(refused.token())).stream()
+          state.removalTokens(item).stream()
+              .filter(token -> !token.equals(refused.token()))
               .toList();
       return withAny(other, removal);
     }
@@ -117,12 +123,22 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
     return next.get();
   }
 
+  /// No error fails the round, because servers that lack the operation look like an outage. The
+  /// check is retried with the other refused items.
   private CompletableFuture<Void> failOrElse(
       Check check, Supplier<CompletableFuture<Void>> ifMissing) {
     return catalog
         .fail(check)
-        .exceptionallyCompose(
-            error -> isKind(error, ErrorKind.NOT_FOUND) ? ifMissing.get() : failedFuture(error));
+        .exceptionallyCompose(error -> {
+          if (isKind(error, ErrorKind.NOT_FOUND)) {
+            return ifMissing.get();
+          }
+          LOG.atDebug()
+              .addKeyValue("check", check.id())
+              .addKeyValue("error", AsyncErrors.cause(error).getMessage())
+              .log("failed to set the check to critical with the agent token, will retry");
+          return completedFuture(null);
+        });
   }
 
   private CompletableFuture<Boolean> removeOutdated(String id) {

@@ -79,6 +79,7 @@ public record NodeCatalog(
           RemoteOperation.action(CatalogCalls.FAIL)
               .accepting(MAX_FAILURE_BYTES)
               .auditedAs(_ -> "report")
+              .with(TRUSTS_SERVERS)
               .shortResult(),
           RemoteOperation.action(CatalogCalls.COORDINATE)
               .accepting(MAX_COORDINATE_BYTES)
@@ -133,9 +134,10 @@ public record NodeCatalog(
         });
   }
 
+  /// Does not wait for a server that can answer, because servers of release 2.0 never will.
   @Override
   public CompletableFuture<Void> fail(Check check) {
-    return writer.write(FailCheck.of(check), token.get());
+    return writer.write(FailCheck.of(check), CallOptions.of(token.get()).withoutHolding());
   }
 
   private static CounterMetric blocked(CatalogCommand command) {

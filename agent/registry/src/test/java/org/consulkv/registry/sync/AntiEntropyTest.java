@@ -113,7 +113,7 @@ class AntiEntropyTest {
     @Override
     public CompletableFuture<Void> fail(Check check) {
       return lacksFailCheck
-          ? CompletableFuture.failedFuture(ApiException.refused("unknown method"))
+          ? CompletableFuture.failedFuture(new ApiException(ErrorKind.NO_LEADER, "unknown method"))
           : catalog.fail(check);
     }
 

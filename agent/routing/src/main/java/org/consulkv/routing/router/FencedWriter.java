@@ -75,7 +75,12 @@ public final class FencedWriter {
   ///
   /// @param secret the secret of the ACL token that must permit the write
   public CompletableFuture<Void> write(Action<Void> action, String secret) {
-    return write(action, CallOptions.of(secret), MAX_ATTEMPTS);
+    return write(action, CallOptions.of(secret));
+  }
+
+  /// As [#write(Action, String)], with other options.
+  public CompletableFuture<Void> write(Action<Void> action, CallOptions options) {
+    return write(action, options, MAX_ATTEMPTS);
   }
 
   private CompletableFuture<Void> write(Action<Void> action, CallOptions options, int attempts) {

@@ -164,7 +164,9 @@ public final class CheckRoutes {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
     changes.apply(
-        request, () -> permissions.toChange(existing(id)), () -> registrations.deregisterCheck(id));
+        request,
+        () -> permissions.toChange(existing(id)),
+        () -> registrations.deregisterCheck(id, request.token()));
   }
 
   /// Clients register a check again when they get status 404.

@@ -151,7 +151,10 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
-    changes.apply(request, () -> toDeregister(id), () -> registrations.deregisterService(id));
+    changes.apply(
+        request,
+        () -> toDeregister(id),
+        () -> registrations.deregisterService(id, request.token()));
   }
 
   private Permission toDeregister(String id) {

@@ -59,23 +59,28 @@ final class KeyPresences {
         request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
     CallOptions options = CallOptions.of(request.effectiveToken()).in(datacenter);
     Key key = heartbeat.key();
-    presences.open(
-        request,
-        new KeyInDatacenter(key, datacenter),
-        () ->
-            cluster
-                .read(new TtlCheckId(key), options)
-                .exceptionallyCompose(KeyPresences::unlessUnsupported)
-                .thenCompose(id ->
-                    cluster
-                        .execute(heartbeat.onlyFor(id.value()), options)
-                        .thenApply(_ -> new TtlCheck(key, id.value(), options))));
+    presences.open(request, new KeyInDatacenter(key, datacenter), () -> send(heartbeat, options));
   }
 
-  private static CompletableFuture<Indexed<String>> unlessUnsupported(Throwable failure) {
-    return ApiErrors.asApi(failure).kind() == ErrorKind.REFUSED && !RpcErrors.isOutage(failure)
-        ? completedFuture(new Indexed<>(0, ""))
-        : failedFuture(failure);
+  /// Only the heartbeat waits for a server. If the id could not be read before it, the cause was
+  /// either an outage that has ended, or servers that will not report one.
+  private CompletableFuture<Presences.Registration> send(Heartbeat heartbeat, CallOptions options) {
+    Key key = heartbeat.key();
+    return readId(key, options)
+        .thenCompose(id ->
+            cluster
+                .execute(heartbeat.onlyFor(id), options)
+                .thenCompose(_ -> id.isEmpty() ? readId(key, options) : completedFuture(id)))
+        .thenApply(id -> new TtlCheck(key, id, options));
+  }
+
+  /// Returns an empty id if no server answers.
+  private CompletableFuture<String> readId(Key key, CallOptions options) {
+    return cluster
+        .read(new TtlCheckId(key), options.withoutHolding())
+        .thenApply(Indexed::value)
+        .exceptionallyCompose(
+            failure -> RpcErrors.isOutage(failure) ? completedFuture("") : failedFuture(failure));
   }
 
   private static CompletableFuture<Void> unlessRemoved(Throwable failure) {
