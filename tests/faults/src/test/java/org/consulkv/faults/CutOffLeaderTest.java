@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.consulkv.faults.cluster.ClientAgent;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
@@ -14,19 +15,20 @@ import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.consulkv.testkit.tier.LongFaultsOnly;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// The leader loses its followers, but its client agent still reaches it.
 @FaultTier
 @LongFaultsOnly
 class CutOffLeaderTest {
-  @Test
-  void theWaitersOfAClientAgentSeeTheChangeOfTheNextLeader(@TempDir Path folder) {
-    try (Cluster cluster = Cluster.start(folder, 3, settings -> settings)) {
+  @ParameterizedTest
+  @EnumSource
+  void theWaitersOfAClientAgentSeeTheChangeOfTheNextLeader(ClientAgent kind, @TempDir Path folder) {
+    try (Cluster cluster = Cluster.start(folder, 3, List.of(kind), settings -> settings)) {
       Node leader = cluster.leader();
-      Node agent = cluster.startClientAgent(settings -> settings);
-      agent.awaitRegistered();
+      Node agent = cluster.clientAgents().getFirst();
       Client client = agent.client();
       assertThat(client.put("/v1/kv/a/1", "old").reply().status()).isEqualTo(200);
       String wait = "&wait=5m&index=" + client.get("/v1/kv/a/1").reply().index();
@@ -34,7 +36,7 @@ class CutOffLeaderTest {
           Stream.of("a/2?consistent", "a/2?stale", "a/?recurse", "a/?keys", "a/?keys&stale")
               .map(query ->
                   CompletableFuture.supplyAsync(
-                      () -> client.get("/v1/kv/" + query + wait, TimeLimits.HANG),
+                      () -> await(client, "/v1/kv/" + query + wait, kind),
                       Thread::startVirtualThread))
               .toList();
 
@@ -50,5 +52,13 @@ class CutOffLeaderTest {
           .allSatisfy(waiter -> assertThat(waiter.join().reply().body()).contains("a/2"));
       assertThat(client.get("/v1/kv/a/?keys&stale").reply().body()).contains("a/2");
     }
+  }
+
+  /// Consul's agent may report the error of its server, and then uses the next one.
+  private static Answer await(Client client, String query, ClientAgent kind) {
+    Answer answer = client.get(query, TimeLimits.HANG);
+    return kind == ClientAgent.CONSUL && answer.reply().status() == 500
+        ? client.get(query, TimeLimits.HANG)
+        : answer;
   }
 }

@@ -33,6 +33,7 @@ import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.Reply;
+import org.consulkv.routing.router.SeenStates.SeenState;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -476,6 +477,11 @@ public final class Views implements AutoCloseable {
           var key = new Key(it.value().subject(), saved.datacenter(), saved.tokenHash());
           var subscription = new Subscription<>(key, this);
           subscription.restore(it, context.clock().nanos() - elapsed.toNanos());
+          Provenance from = it.provenance();
+          context
+              .cluster()
+              .seenStates()
+              .add(new SeenState(key.datacenter(), from.cluster(), from.stateIndex(), true));
           if (subscriptions.putIfAbsent(key, subscription) == null) {
             changed(subscription);
             invalidation

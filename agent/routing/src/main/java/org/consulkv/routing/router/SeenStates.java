@@ -51,7 +51,7 @@ public final class SeenStates {
     return new SeenState(
         name,
         own.cluster() == 0 ? cluster : own.cluster(),
-        Math.max(own.stateIndex(), server.reads().relayedIndex()),
+        Math.max(server.replica().index(), server.replica().relayedIndex()),
         isLeaderless());
   }
 
@@ -68,7 +68,7 @@ public final class SeenStates {
     String name = state.datacenter().isEmpty() ? local : state.datacenter();
     states.merge(name, state, SeenStates::later);
     if (server != null && name.equals(local)) {
-      server.reads().recordRelayed(state.index());
+      server.replica().recordRelayed(state.index());
     }
   }
 

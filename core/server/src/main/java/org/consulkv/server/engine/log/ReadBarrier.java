@@ -157,12 +157,12 @@ public final class ReadBarrier implements ReplicaStatus {
     }
   }
 
-  /// Records that another server has answered a query of this one from a state with this index.
+  @Override
   public void recordRelayed(long index) {
     relayedIndex.accumulateAndGet(index, Math::max);
   }
 
-  /// The highest index from [#recordRelayed].
+  @Override
   public long relayedIndex() {
     return relayedIndex.get();
   }

@@ -24,6 +24,12 @@ public interface ReplicaStatus {
   /// Whether even stale reads belong on another server.
   boolean needsOtherServer();
 
+  /// Records that another server has answered a query of this one from a state with this index.
+  void recordRelayed(long index);
+
+  /// The highest index from [#recordRelayed].
+  long relayedIndex();
+
   /// Whether this server has relayed an answer from a later state than its own, and cannot catch up
   /// because it has lost its leader.
   boolean isStuckBehindItsAnswers();
