@@ -179,7 +179,8 @@ public final class Lookup {
               zone.serviceTtl(service),
               Order.ANY);
       case OfQuery(var nameOrId, var _) -> query(catalogReader, nameOrId, question, instances);
-      case OfAddress(var hex) -> address(question.name().canonicalize(), hex);
+      // A copy, because the object of the question stands for each client's own spelling.
+      case OfAddress(var hex) -> address(new Name(question.name().canonicalize(), 0), hex);
     };
   }
 
