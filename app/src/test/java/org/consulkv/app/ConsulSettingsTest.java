@@ -71,7 +71,7 @@ class ConsulSettingsTest {
     try (var agent = new TestAgent("")) {
       var command = new ProcessBuilder(program.toString(), "members").redirectErrorStream(true);
       Path hosts = Files.createFile(folder.resolve("hosts"));
-      command.environment().put("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
+      command.environment().put("CONSUL_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
       command.environment().put("CONSUL_HTTP_ADDR", "0.0.0.0:" + agent.port);
       Process process = command.start();
       assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("node1");

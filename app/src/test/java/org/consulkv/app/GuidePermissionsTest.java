@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,6 +100,11 @@ class GuidePermissionsTest {
     assertThat(Files.readString(seen)).contains(expected);
   }
 
+  @Test
+  void aWatchWithAnUnknownTokenFailsAtOnce() {
+    assertThat(run("unknown", "watch", "-type=nodes")).startsWith("1 ").contains("ACL not found");
+  }
+
   @ParameterizedTest
   @CsvSource({"1", "3"})
   void takesALockOrASemaphore(int holders) throws IOException {
@@ -132,12 +139,12 @@ class GuidePermissionsTest {
     String token = token(GuidePolicies.rules("security.md", "only registers itself"));
     int port = FreePort.next();
     Process command =
-        start(
-            token,
-            "services run -name=web -drain=0s -port=%1$d -- python3 -m http.server %1$d"
-                .formatted(port));
+        start(token, "services run -name=web -drain=0s -port=%d -- sleep 600".formatted(port));
     try {
-      awaitHealth("web-" + port, "passing");
+      awaitHealth("web-" + port, "critical");
+      try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+        awaitHealth("web-" + port, "passing");
+      }
     } finally {
       command.destroy();
       command.waitFor();

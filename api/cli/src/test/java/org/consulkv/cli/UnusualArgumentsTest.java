@@ -67,7 +67,7 @@ class UnusualArgumentsTest {
   @Test
   void printsAnEmptyListOfEvents() {
     agent
-        .on("GET /v1/status/leader", 200, "{}")
+        .on("GET /v1/agent/services", 200, "{}")
         .on("GET /v1/event/list", 200, "[]", "X-Consul-Index: 1");
     assertThat(shell.run("watch", "-type=event")).isZero();
     assertThat(shell.out()).isEqualTo("[]\n");

@@ -32,7 +32,7 @@ public final class Request {
   private static final long REFUSAL_WAIT_SECONDS = 60;
 
   /// Commands read these before their query, so they do not count as results.
-  private static final List<String> PREPARATIONS = List.of("/v1/agent/self", "/v1/status/leader");
+  private static final List<String> PREPARATIONS = List.of("/v1/agent/self", "/v1/agent/services");
 
   private final ClientConfig config;
   private final AgentAddress target;

@@ -127,10 +127,11 @@ public final class Watch extends ClientCommand {
     }
   }
 
-  /// Fails at once if no agent answers, which the watch would retry forever. The request needs no
-  /// permission. An error of the cluster is left to the watch, because it may pass.
+  /// Fails at once if no agent answers or the token is unknown, which the watch would retry
+  /// forever. The request needs no permission. An error of the cluster is left to the watch,
+  /// because it may pass.
   private static void requireAgent(Client client) {
-    try (Response response = client.request("GET", "/v1/status/leader").send()) {
+    try (Response response = client.request("GET", "/v1/agent/services").send()) {
       if (response.status() < 500) {
         response.expect(200);
       }

@@ -24,7 +24,7 @@ class PercentEncodingTest {
   @ParameterizedTest
   @MethodSource("commandsThatRead")
   void removesTheLeadingSlashOfAKey(List<String> command) {
-    try (FakeAgent agent = new FakeAgent().on("GET /v1/status/leader", 200, "{}")) {
+    try (FakeAgent agent = new FakeAgent().on("GET /v1/agent/services", 200, "{}")) {
       CliRunner.of(agent).run(command.toArray(new String[0]));
       assertThat(agent.requests())
           .filteredOn(request -> request.contains("/v1/kv/"))

@@ -23,7 +23,7 @@ class ChangeWatcherTest {
       "{\"Type\":\"put\",\"ID\":\"7.0\",\"Index\":7,\"Last\":false}";
   private static final String LAST = "{\"Type\":\"delete\",\"ID\":\"7\",\"Index\":7,\"Last\":true}";
 
-  private final FakeAgent agent = new FakeAgent().on("GET /v1/status/leader", 200, "");
+  private final FakeAgent agent = new FakeAgent().on("GET /v1/agent/services", 200, "{}");
   private final CliRunner shell = CliRunner.of(agent);
 
   @AfterEach

@@ -45,7 +45,7 @@ class WatcherTest {
 
   @Test
   void printsTheStateOnceWithoutAProgram() {
-    agent.on("GET /v1/status/leader", 200, "").on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5");
+    agent.on("GET /v1/agent/services", 200, "{}").on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5");
     assertThat(shell.run("watch", "-type=key", "-key=w")).isZero();
     assertThat(shell.out())
         .isEqualTo(
@@ -64,7 +64,7 @@ class WatcherTest {
 
   @Test
   void runsAProgramWithTheStateOnItsInput(@TempDir Path folder) throws IOException {
-    agent.on("GET /v1/status/leader", 200, "").on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5");
+    agent.on("GET /v1/agent/services", 200, "{}").on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5");
     Path file = folder.resolve("seen");
     String program = "cat >" + file + "; echo $CONSUL_INDEX >>" + file + "; exit 3";
     assertThat(shell.run("watch", "-type=key", "-key=w", program)).isEqualTo(1);
