@@ -179,6 +179,13 @@ final class LocalServices implements AutoCloseable {
             dependencies.randomSource(),
             backoff);
     rollback.add(keyChecks::close);
+    operations
+        .timelines()
+        .onChange((datacenter, _) -> {
+          if (datacenter.isEmpty()) {
+            antiEntropy.catalogInDoubt(keyChecks::resendResults);
+          }
+        });
     afterStart(node, dependencies, virtual).execute(keyChecks::start);
     var serverChecks =
         new ServerChecks(client ->

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariants:
 ///
 /// - Within one cluster, the three indexes never decrease, so a lagging server cannot reset them.
+///   Only [#forget] does, after a leader has confirmed an earlier state.
 /// - Another cluster replaces the known one only if its server knows a leader. A server that a
 ///   recovery has left behind therefore cannot empty the cache.
 /// - A reply from a server without state changes nothing, and is never cached.
@@ -137,6 +138,13 @@ final class Invalidation {
         && reply.cluster() == change.cluster()
         && reply.stateIndex() < change.stateIndex()
         && reply.permissions() != change.permissions();
+  }
+
+  /// Drops what is known of a datacenter that has returned to an earlier state. The entries of the
+  /// other datacenters' tokens go too, which only causes a search.
+  synchronized void forget(String datacenter) {
+    states.remove(datacenter);
+    tokens.clear();
   }
 
   /// The latest facts about a datacenter's state; [Provenance#NONE] before its first reply.

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.rate.TokenBucket;
@@ -46,7 +47,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Invariants:
 ///
-/// - The view never moves back within one timeline (the same cluster and snapshot restore).
+/// - The view never moves back within one timeline (the same cluster and snapshot restore), unless
+///   the servers have returned to a copy of their data.
 /// - The copy is replaced only by an answer that was computed for the view that it replaces.
 /// - A reader's call succeeds only if the view is at least as recent as the answer to that call.
 ///
@@ -108,6 +110,7 @@ final class Subscription<E> {
   private volatile long followedUntilNanos;
   private volatile Rest rest = Rest.IDLE;
   private volatile boolean closed;
+  private final AtomicLong rewinds = new AtomicLong();
   private int waiters;
 
   /// The number of `waiters` that have not asked for a cached answer, and so are not rate limited.
@@ -492,6 +495,10 @@ final class Subscription<E> {
       LOG.debug("view was reset, because the servers have a restored or another state");
     }
     known = next.provenance();
+    if (state.copy != null && next.contradicts(state.copy)) {
+      rewinds.incrementAndGet();
+      views.selections.clear();
+    }
     boolean isLive =
         state.isLive || call.isPoll || (!known.contact().isLeaderless() && isFollowed());
     boolean isSame = isLive == state.isLive && next.view().equals(state.view());
@@ -613,6 +620,17 @@ final class Subscription<E> {
       forget();
     }
     return true;
+  }
+
+  /// Lets the next view be older, because the servers have returned to an earlier state.
+  void forgetState() {
+    known = Provenance.NONE;
+  }
+
+  /// Counts the views that were replaced by one without a greater index. Its readers would not
+  /// notice that from the index.
+  long rewinds() {
+    return rewinds.get();
   }
 
   /// Drops the copy. Its readers start again.

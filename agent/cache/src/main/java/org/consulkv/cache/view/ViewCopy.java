@@ -98,6 +98,13 @@ record ViewCopy<E>(
     return rows.stream().mapToLong(HeapSize::of).sum();
   }
 
+  /// Whether the view differs from an earlier copy's although its index is not greater. Then the
+  /// two are from different histories.
+  boolean contradicts(ViewCopy<E> earlier) {
+    return view.index() <= earlier.view.index()
+        && view.head().digest() != earlier.view.head().digest();
+  }
+
   Duration age(long nowNanos) {
     return Duration.ofNanos(nowNanos - currentNanos);
   }

@@ -138,6 +138,7 @@ public final class ViewReads {
   /// A blocking query, which fails when its readers must start again.
   ///
   /// @param from has the timeline and the permissions with which the wait has begun
+  /// @param rewinds those of the subscription at that time
   /// @param needsLeader whether it ends with any loss of the subscription, and not only with a
   ///   refusal
   /// @param seen the head of the view that its readers have, if a greater index alone must not wake
@@ -148,6 +149,7 @@ public final class ViewReads {
       ViewRead<E, T> read,
       ResultEncoder<T, R> encoder,
       Position from,
+      long rewinds,
       boolean needsLeader,
       View.@Nullable Head seen)
       implements BlockingQuery<R> {
@@ -159,7 +161,7 @@ public final class ViewReads {
       if (view == null || (!state.isLive() && (needsLeader || subscription.isRefused()))) {
         throw new Interruption(true);
       }
-      if (!view.position().continues(from)) {
+      if (!view.position().continues(from) || subscription.rewinds() != rewinds) {
         throw new Interruption(false);
       }
       long index =
@@ -330,6 +332,7 @@ public final class ViewReads {
               read,
               encoder,
               from,
+              subscription.rewinds(),
               !views.outlastsServers(demand),
               hasSeen ? view.head() : null);
       boolean isPrompt = demand.level() != Demand.Level.CACHED;

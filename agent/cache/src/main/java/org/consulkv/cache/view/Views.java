@@ -34,6 +34,7 @@ import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.Reply;
 import org.consulkv.routing.router.SeenStates.SeenState;
+import org.consulkv.routing.router.Timelines;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -125,6 +126,7 @@ public final class Views implements AutoCloseable {
     outages = new OutageLog(context.counters().apply(CounterMetric.LAST_KNOWN_ANSWERS));
     context.cluster().add(ViewEncoding.OPERATIONS);
     context.cluster().observe(this::replied);
+    context.cluster().timelines().onChange(this::timelineChanged);
     probe =
         new ServerProbe(
             context, () -> subscriptions.values().stream().anyMatch(Subscription::isFollowed));
@@ -240,6 +242,18 @@ public final class Views implements AutoCloseable {
   void invalidated() {
     changes.incrementAndGet();
     onInvalidation.run();
+  }
+
+  /// Other changes show in the provenance of the views, so [Invalidation] finds them.
+  private void timelineChanged(String datacenter, Timelines.Change change) {
+    if (change == Timelines.Change.REWOUND) {
+      invalidation.forget(datacenter);
+      selections.clear();
+      subscriptions.values().stream()
+          .filter(subscription -> subscription.key().datacenter().equals(datacenter))
+          .forEach(Subscription::forgetState);
+      invalidate((view, _) -> view.datacenter().equals(datacenter), false);
+    }
   }
 
   private void replied(String datacenter, String token, Provenance reply, boolean isRevoked) {
@@ -475,6 +489,7 @@ public final class Views implements AutoCloseable {
         .filter(it -> wanted.test(it.value().subject()))
         .ifPresent(it -> {
           var key = new Key(it.value().subject(), saved.datacenter(), saved.tokenHash());
+          context.cluster().timelines().remember(key.datacenter(), it.provenance());
           var subscription = new Subscription<>(key, this);
           subscription.restore(it, context.clock().nanos() - elapsed.toNanos());
           Provenance from = it.provenance();

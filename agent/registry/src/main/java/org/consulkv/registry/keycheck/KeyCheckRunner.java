@@ -244,6 +244,11 @@ public final class KeyCheckRunner implements AutoCloseable {
     }
   }
 
+  /// Sends all results again, because the servers may have lost them.
+  public void resendResults() {
+    results.sendAll();
+  }
+
   private final class Listener implements CheckListener {
     @Override
     public void report(CheckDefinition check, CheckStatus status, String output) {

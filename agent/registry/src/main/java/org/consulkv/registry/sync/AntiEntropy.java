@@ -81,6 +81,7 @@ public final class AntiEntropy implements AutoCloseable {
   private final SyncSchedule schedule = new SyncSchedule();
   private final Subscription subscription;
   private @Nullable Scheduled timer;
+  private @Nullable Scheduled doubtTimer;
   private boolean closed;
 
   /// The number of consecutive rounds that have failed.
@@ -160,6 +161,27 @@ public final class AntiEntropy implements AutoCloseable {
     if (!closed && schedule.awaitsRetry()) {
       schedule(backoff.pause(1));
     }
+  }
+
+  /// Starts a full sync soon, because the catalog may have been replaced. All agents may learn that
+  /// at once, so the delay grows with the cluster.
+  ///
+  /// @param alongside runs at the same time, unless such a sync is already scheduled
+  public synchronized void catalogInDoubt(Runnable alongside) {
+    if (!closed && doubtTimer == null) {
+      doubtTimer = timers.after(backoff.pause(1), () -> endDoubt(alongside));
+    }
+  }
+
+  private void endDoubt(Runnable alongside) {
+    synchronized (this) {
+      doubtTimer = null;
+      if (closed) {
+        return;
+      }
+    }
+    alongside.run();
+    syncAll();
   }
 
   private void localStateChanged() {

@@ -20,6 +20,7 @@ import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FencedWriter;
 import org.consulkv.routing.router.RemoteOperation;
+import org.consulkv.routing.router.Reply;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
@@ -112,9 +113,13 @@ public record NodeCatalog(
   /// Returns the ModifyIndex of the node's entry or its `serfHealth` check once it is above the
   /// given index, or the given one after a few minutes. Cancelling ends the wait.
   public CompletableFuture<Long> awaitEntryChange(long index) {
-    var entry =
-        cluster.read(new SyncReads.NodeEntry(node), CatalogCheckSource.waiting(token, index));
-    return AsyncErrors.cancelling(entry, entry.thenApply(found -> Math.max(index, found.index())));
+    CompletableFuture<Reply<Object>> entry =
+        cluster.call(new SyncReads.NodeEntry(node), CatalogCheckSource.waiting(token, index));
+    // An index beyond the state may be from a history that was replaced, and never be reached.
+    return AsyncErrors.cancelling(
+        entry,
+        entry.thenApply(found ->
+            Math.max(index <= found.provenance().stateIndex() ? index : 1, found.index())));
   }
 
   /// Returns the configuration entries that contain defaults for proxies once one was written after

@@ -14,6 +14,7 @@ import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.Reply;
 import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.routing.router.Timelines;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.gateway.ServerTokens;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// - `async-cache` does the same, and also uses an old answer while a server is asked for a new
 ///   one.
 ///
-/// No answer is used after its token has expired.
+/// No answer is used after its token has expired, or after the history of the servers was replaced.
 ///
 /// Threading: thread-safe; the answers are guarded by its own lock.
 public final class RemoteTokens implements TokenSource {
@@ -65,6 +66,9 @@ public final class RemoteTokens implements TokenSource {
   private final String downPolicy;
   private final long ttlNanos;
 
+  /// Counts the replacements of the servers' history.
+  private long history;
+
   private final BoundedCache<String, Known> known =
       new BoundedCache<>(HeapShare.REMOTE_TOKENS::bytes, MOST_TOKENS);
 
@@ -89,6 +93,9 @@ public final class RemoteTokens implements TokenSource {
 
     private long answeredNanos;
 
+    /// That of the cache when the answer arrived.
+    private long history;
+
     /// Whether the last call to a server failed, and when.
     private boolean failed;
 
@@ -108,6 +115,18 @@ public final class RemoteTokens implements TokenSource {
         cluster.router()::nanos,
         config.downPolicy(),
         config.tokenTtl());
+    cluster
+        .timelines()
+        .onChange((datacenter, change) -> {
+          if (datacenter.isEmpty() && change != Timelines.Change.NEW_SERVER) {
+            historyReplaced();
+          }
+        });
+  }
+
+  /// Ends the use of all answers, because the servers now have other tokens and policies.
+  synchronized void historyReplaced() {
+    history++;
   }
 
   /// @param clock monotonic nanoseconds
@@ -193,6 +212,11 @@ public final class RemoteTokens implements TokenSource {
   /// Returns the entry of a secret, in which an expired token does not exist.
   private @Nullable Known lookUp(String secret) {
     Known token = known.get(secret);
+    if (token != null
+        && token.history != history
+        && clock.getAsLong() - token.answeredNanos >= SHORTEST_TTL.toNanos()) {
+      token.answer = null;
+    }
     if (token != null && isPastExpiry(token)) {
       token.answer = new Answer(Optional.empty());
     }
@@ -285,6 +309,7 @@ public final class RemoteTokens implements TokenSource {
     } else {
       token.answer = answer;
       token.answeredNanos = clock.getAsLong();
+      token.history = history;
     }
     Known present = known.peek(secret);
     if (present == null || present.equals(token)) { // otherwise a later lookup has replaced it

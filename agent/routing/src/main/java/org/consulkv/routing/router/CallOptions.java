@@ -39,6 +39,12 @@ public record CallOptions(
     return new CallOptions(token, datacenter, query, known, needsLeader, false);
   }
 
+  /// Names the server process that has last answered this agent; see [Timelines].
+  CallOptions after(long process) {
+    return new CallOptions(
+        token, datacenter, query, known.withProcess(process), needsLeader, holds);
+  }
+
   @Override
   public String toString() {
     return "CallOptions[" + datacenter + ", " + query + "]";

@@ -3,6 +3,7 @@ package org.consulkv.routing.router;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -25,6 +26,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Operation;
@@ -62,12 +64,17 @@ public final class Cluster {
   private final Router router;
   private final RequestLog requestLog;
   private final SeenStates seen;
+  private final Timelines timelines = new Timelines();
   private final Function<RpcPeer, Executor> workers;
 
   /// Null on a client agent.
   private final @Nullable OperationHandler handler;
 
   private final Map<Class<?>, RemoteOperation<?, ?>> declarations = new ConcurrentHashMap<>();
+
+  /// The datacenters for which [#compare] has a call running.
+  private final Set<String> confirming = ConcurrentHashMap.newKeySet();
+
   private volatile Observer observer = (_, _, _, _) -> {};
 
   /// Learns from each reply to this agent's operations which state the servers have.
@@ -96,7 +103,16 @@ public final class Cluster {
     this.router = router;
     this.workers = workers;
     seen = new SeenStates(router.datacenter(), server);
-    handler = server.map(it -> new OperationHandler(it, methods, workers, requestLog)).orElse(null);
+    handler =
+        server
+            .map(it ->
+                new OperationHandler(
+                    it,
+                    methods,
+                    workers,
+                    requestLog,
+                    1 + router.randomSource().below(Long.MAX_VALUE)))
+            .orElse(null);
   }
 
   /// Lets this agent send these operations. A server also runs them for other agents.
@@ -123,6 +139,10 @@ public final class Cluster {
 
   public SeenStates seenStates() {
     return seen;
+  }
+
+  public Timelines timelines() {
+    return timelines;
   }
 
   public Router router() {
@@ -170,11 +190,17 @@ public final class Cluster {
       Operation operation, CallOptions options, Fence fence) {
     var result = new CompletableFuture<Reply<R>>();
     String datacenter = isRemote(options) ? options.datacenter() : "";
+    Timelines.Known before = timelines.known(datacenter);
+    SeenState seenBefore = seen.of(datacenter);
+    CallOptions sent = options.query().blocks() ? options.after(before.process()) : options;
     AsyncErrors.whenDone(
         AsyncErrors.<Reply<R>>attempt(
-                () -> start(declarationOf(operation), operation, options, fence, result))
+                () -> start(declarationOf(operation), operation, sent, fence, result))
             .whenComplete((reply, failure) -> {
               if (failure == null) {
+                if (operation.isQuery()) {
+                  compare(operation, options, before, seenBefore, reply.provenance());
+                }
                 observer.replied(datacenter, options.token(), reply.provenance(), false);
               } else if (AsyncErrors.cause(failure) instanceof RemoteFailure.Revoked revoked) {
                 observer.replied(datacenter, options.token(), revoked.provenance, true);
@@ -192,6 +218,27 @@ public final class Cluster {
           }
         });
     return result;
+  }
+
+  /// Compares the state of an answer with what was known before its query. If that state is
+  /// earlier, and its server may only be behind, a linearizable repetition of the query decides.
+  private void compare(
+      Operation query,
+      CallOptions options,
+      Timelines.Known before,
+      SeenState seenBefore,
+      Provenance answer) {
+    String datacenter = isRemote(options) ? options.datacenter() : "";
+    boolean isConfirmed = options.query().consistency() != Consistency.STALE;
+    if (isConfirmed) {
+      seen.correct(seenBefore, answer);
+    }
+    boolean isInDoubt = timelines.answered(datacenter, before, answer, isConfirmed);
+    if (isInDoubt && query instanceof Read<?> && confirming.add(datacenter)) {
+      AsyncErrors.whenDone(
+          call(query, CallOptions.of(options.token()).in(datacenter)),
+          (_, _) -> confirming.remove(datacenter));
+    }
   }
 
   /// @throws IllegalArgumentException if the operation was not [added][#add]

@@ -70,6 +70,10 @@ public final class OperationHandler {
   private static final long MAX_WAIT_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Server server;
+
+  /// See [Provenance#process].
+  private final long process;
+
   private final RpcMethods methods;
   private final RequestLog requestLog;
   private final Function<RpcPeer, Executor> workers;
@@ -82,7 +86,9 @@ public final class OperationHandler {
       Server server,
       RpcMethods methods,
       Function<RpcPeer, Executor> workers,
-      RequestLog requestLog) {
+      RequestLog requestLog,
+      long process) {
+    this.process = process;
     this.requestLog = requestLog;
     this.server = server;
     this.methods = methods;
@@ -326,7 +332,7 @@ public final class OperationHandler {
 
     /// The permissions are those of the call's own token, or none.
     private Provenance provenance(Envelope envelope) {
-      return server.provenance(usesToken ? envelope.caller() : null);
+      return server.provenance(usesToken ? envelope.caller() : null).withProcess(process);
     }
 
     CompletableFuture<Reply<R>> start(AuditTrail trail) {
@@ -504,8 +510,11 @@ public final class OperationHandler {
         origin.beginWait(true);
         Provenance known = options.known();
         Provenance now = provenance(envelope);
-        if (known.cluster() != 0
-            && !(now.hasTimelineOf(known) && now.permissions() == known.permissions())) {
+        boolean isOutdated =
+            known.cluster() != 0
+                && !(now.hasTimelineOf(known) && now.permissions() == known.permissions());
+        // The index for which the caller waits may be from a history that this one has replaced.
+        if (isOutdated || (known.process() != 0 && known.process() != process)) {
           wait.expire();
         }
       }

@@ -213,6 +213,10 @@ public final class Router implements AutoCloseable {
     record Datacenter(String datacenter) implements Destination {}
   }
 
+  RandomSource randomSource() {
+    return randomSource;
+  }
+
   RpcClient rpc() {
     return rpc;
   }

@@ -80,6 +80,19 @@ public final class SeenStates {
     }
   }
 
+  /// Lowers the index if the leader has confirmed a state before it, which means that the servers
+  /// have returned to a copy of their data.
+  ///
+  /// @param before from before the linearizable query that got the answer
+  void correct(SeenState before, Provenance answer) {
+    if (answer.cluster() == before.cluster() && answer.stateIndex() < before.index()) {
+      var confirmed =
+          new SeenState(before.datacenter(), answer.cluster(), answer.stateIndex(), false);
+      states.computeIfPresent(
+          before.datacenter(), (_, known) -> known.index() == before.index() ? confirmed : known);
+    }
+  }
+
   /// A server of another cluster that has no leader may be one that a recovery has left behind.
   private static SeenState later(SeenState known, SeenState next) {
     boolean replaces =

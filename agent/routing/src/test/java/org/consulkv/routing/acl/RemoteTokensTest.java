@@ -98,6 +98,19 @@ class RemoteTokensTest {
     assertThat(tokens.confirm("t")).isCompletedWithValue(false);
   }
 
+  @ParameterizedTest
+  @CsvSource({"extend-cache", "async-cache"})
+  void usesNoAnswerFromAReplacedHistory(String downPolicy) {
+    RemoteTokens tokens = tokens(downPolicy);
+    assertThat(allows(tokens, Access.READ)).isTrue();
+    advance(Duration.ofSeconds(2));
+
+    tokens.historyReplaced();
+    reachable = false;
+
+    assertIsRefused(tokens);
+  }
+
   @Test
   void acceptsANewTokenWithTheSecretOfAnExpiredOne() {
     answer = permission("read", Duration.ofSeconds(100));

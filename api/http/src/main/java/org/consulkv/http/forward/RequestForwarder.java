@@ -1,8 +1,10 @@
 package org.consulkv.http.forward;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig.QueryConfig;
@@ -16,11 +18,13 @@ import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Relay;
 import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.Router.Destination;
 import org.consulkv.routing.router.SeenStates;
+import org.consulkv.routing.router.Timelines;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.ApiException;
@@ -55,6 +59,9 @@ public final class RequestForwarder implements Forwarder {
   private final SeenStates states;
   private final StreamingForwarder streams;
 
+  /// The answers to blocking queries that wait on any server of a datacenter, with its name.
+  private final Map<CompletableFuture<?>, String> waiting = new ConcurrentHashMap<>();
+
   /// @param mayBlock runs blocking work
   public RequestForwarder(Agent agent, WaitTimes waits, Executor mayBlock) {
     this.agent = agent;
@@ -62,6 +69,27 @@ public final class RequestForwarder implements Forwarder {
     readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
     states = agent.cluster().seenStates();
     streams = new StreamingForwarder(agent.router(), readYourWrites, states, mayBlock);
+    agent.cluster().timelines().onChange(this::timelineChanged);
+  }
+
+  /// A query that has moved to a server with another history may wait there for an index that means
+  /// nothing, and miss the changes below it.
+  private void timelineChanged(String datacenter, Timelines.Change change) {
+    if (change != Timelines.Change.NEW_SERVER) {
+      String name = datacenter.isEmpty() ? agent.config().node().datacenter() : datacenter;
+      waiting.forEach((answer, target) -> {
+        if (target.equals(name)) {
+          answer.completeExceptionally(new TimelineChanged());
+        }
+      });
+    }
+  }
+
+  /// Ends a forwarded wait, so that its query is repeated without one.
+  private static final class TimelineChanged extends ApiException {
+    TimelineChanged() {
+      super(ErrorKind.REFUSED, "the history of the servers was replaced");
+    }
   }
 
   @Override
@@ -143,10 +171,19 @@ public final class RequestForwarder implements Forwarder {
     protected CompletableFuture<Optional<Bytes>> send(Destination to, RoutedCall call) {
       int slots = call.request().length() / BYTES_PER_SLOT;
       if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
-        return router.send(to, call);
+        return tracked(to, router.send(to, call));
       }
       return RequestBudget.callerId(request)
           .thenCompose(caller -> largeBodies.run(caller, slots, 0, () -> router.send(to, call)));
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
+    private <T> CompletableFuture<T> tracked(Destination to, CompletableFuture<T> answer) {
+      if (!request.isWrite() && blocks() && to instanceof Destination.Datacenter(String name)) {
+        waiting.put(answer, name);
+        AsyncErrors.whenDone(answer, (_, _) -> waiting.remove(answer));
+      }
+      return answer;
     }
 
     @Override
@@ -246,6 +283,16 @@ public final class RequestForwarder implements Forwarder {
 
     @Override
     protected void fail(Hop hop, Throwable failure) {
+      if (AsyncErrors.cause(failure) instanceof TimelineChanged) {
+        request
+            .exchange()
+            .loop()
+            .execute(() -> {
+              request.overrideParameter("wait", "1ms");
+              super.relay(new Hop(hop.to(), router.nanos(), hop.isRead(), hop.holds()), () -> {});
+            });
+        return;
+      }
       boolean lacksState =
           hop.isRead() && LogErrors.isNoLeader(failure) && !replica().hasValidState();
       request.fail(lacksState ? replica().refusal() : failure);
