@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executors;
@@ -43,6 +44,7 @@ public final class Network implements AutoCloseable {
   private final List<Thread> readers = new ArrayList<>();
   private final ConcurrentMap<Integer, Machine> byLastByte = new ConcurrentHashMap<>();
   private final ConcurrentMap<Pair, Link> links = new ConcurrentHashMap<>();
+  private final Set<Port> blockedPorts = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService delayed =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private final AtomicLong dropped = new AtomicLong();
@@ -51,6 +53,8 @@ public final class Network implements AutoCloseable {
   private int addressRound;
 
   private record Pair(Machine from, Machine to) {}
+
+  private record Port(Machine from, Machine to, int number) {}
 
   private Network(int hosts) {
     long pid = ProcessHandle.current().pid();
@@ -99,6 +103,20 @@ public final class Network implements AutoCloseable {
     link(other, one, Link.CUT);
   }
 
+  /// Drops the packets between two hosts that have this source or destination port, as a firewall
+  /// does.
+  public void blockPort(Machine one, Machine other, int port) {
+    blockedPorts.add(new Port(one, other, port));
+    blockedPorts.add(new Port(other, one, port));
+  }
+
+  /// Whether two hosts can exchange packets on this port.
+  public boolean connects(Machine one, Machine other, int port) {
+    return !blockedPorts.contains(new Port(one, other, port))
+        && !Link.CUT.equals(links.get(new Pair(one, other)))
+        && !Link.CUT.equals(links.get(new Pair(other, one)));
+  }
+
   /// Cuts all links between two groups of hosts.
   public void split(List<Machine> one, List<Machine> others) {
     one.forEach(left -> others.forEach(right -> cut(left, right)));
@@ -117,6 +135,7 @@ public final class Network implements AutoCloseable {
   /// Restores all links.
   public void heal() {
     links.clear();
+    blockedPorts.clear();
   }
 
   /// Changes the address of every host to one that was not used before.
@@ -182,7 +201,8 @@ public final class Network implements AutoCloseable {
       return; // unused address
     }
     Link link = links.getOrDefault(new Pair(from, to), Link.CLEAR);
-    if (link.loss() > 0 && ThreadLocalRandom.current().nextDouble() < link.loss()) {
+    if (isBlocked(from, to, packet, length)
+        || (link.loss() > 0 && ThreadLocalRandom.current().nextDouble() < link.loss())) {
       dropped.incrementAndGet();
       return;
     }
@@ -195,6 +215,18 @@ public final class Network implements AutoCloseable {
       byte[] copy = packet.asSlice(0, length).toArray(JAVA_BYTE);
       var _ = delayed.schedule(() -> deliver(to, copy), delayNanos, TimeUnit.NANOSECONDS);
     }
+  }
+
+  /// The headers of TCP and UDP start with the source port and the destination port.
+  private boolean isBlocked(Machine from, Machine to, MemorySegment packet, int length) {
+    return length >= HEADER_BYTES + 4
+        && (blockedPorts.contains(new Port(from, to, port(packet, HEADER_BYTES)))
+            || blockedPorts.contains(new Port(from, to, port(packet, HEADER_BYTES + 2))));
+  }
+
+  private static int port(MemorySegment packet, int offset) {
+    return Byte.toUnsignedInt(packet.get(JAVA_BYTE, offset)) << 8
+        | Byte.toUnsignedInt(packet.get(JAVA_BYTE, offset + 1));
   }
 
   private void deliver(Machine to, byte[] packet) {

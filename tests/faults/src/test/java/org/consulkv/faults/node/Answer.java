@@ -5,7 +5,12 @@ public sealed interface Answer {
   /// The node responded.
   ///
   /// @param index `X-Consul-Index`, or 0 without that header
-  record Reply(int status, long index, String body) implements Answer {}
+  /// @param hasAge whether it has the header `Age`, as an answer from an agent's cache does
+  record Reply(int status, long index, String body, boolean hasAge) implements Answer {
+    public Reply(int status, long index, String body) {
+      this(status, index, body, false);
+    }
+  }
 
   /// The connection failed: the request had no effect and never will.
   record NotSent(String why) implements Answer {}

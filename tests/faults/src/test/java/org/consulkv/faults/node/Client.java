@@ -23,12 +23,7 @@ public final class Client implements AutoCloseable {
 
   private final Supplier<String> base;
   private final Supplier<String> token;
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .executor(Runnable::run) // saves several thread switches per request
-          .build();
+  private final HttpClient http;
 
   /// @param base as `http://127.0.0.1:8500`
   public Client(String base) {
@@ -42,8 +37,26 @@ public final class Client implements AutoCloseable {
 
   /// For a node whose address may change: `base` is read for every request.
   Client(Supplier<String> base, Supplier<String> token) {
+    this(
+        base,
+        token,
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(5))
+            .executor(Runnable::run) // saves several thread switches per request
+            .build());
+  }
+
+  private Client(Supplier<String> base, Supplier<String> token, HttpClient http) {
     this.token = token;
     this.base = base;
+    this.http = http;
+  }
+
+  /// Returns a client with another token, which is read for every request. Both share their
+  /// connections, so closing one closes the other.
+  public Client withToken(Supplier<String> other) {
+    return new Client(base, other, http);
   }
 
   /// @param path including its query, as `/v1/kv/a?raw`
@@ -107,7 +120,11 @@ public final class Client implements AutoCloseable {
       HttpResponse<String> response = http.send(request, BodyHandlers.ofString(UTF_8));
       long index =
           Long.parseUnsignedLong(response.headers().firstValue("X-Consul-Index").orElse("0"));
-      return new Answer.Reply(response.statusCode(), index, response.body());
+      return new Answer.Reply(
+          response.statusCode(),
+          index,
+          response.body(),
+          response.headers().firstValue("Age").isPresent());
     } catch (ConnectException | HttpConnectTimeoutException e) {
       return new Answer.NotSent(e.toString());
     } catch (IOException e) {

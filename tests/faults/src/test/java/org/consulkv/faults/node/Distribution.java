@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
+import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.testkit.machine.RealConsul;
 
 /// An unpacked distribution.
@@ -52,11 +54,9 @@ public record Distribution(Path executable, Map<String, String> environment, boo
   ///
   /// @param scratch receives the changed class, which precedes the jars on the class path
   public static Distribution withFirstStateVersion(Path scratch) {
-    Path executable = current().program();
-    Path jar = executable.resolveSibling("../lib/consul.jar").normalize();
-    Path classes = scratch.resolve("first-state-version");
-    String name = "org/consulkv/state/StateVersion.class";
-    ClassTransform returnsOne =
+    return withChangedClass(
+        scratch.resolve("first-state-version"),
+        "org/consulkv/state/StateVersion.class",
         ClassTransform.transformingMethodBodies(
             method -> method.methodName().equalsString("latest"),
             (code, element) -> {
@@ -64,14 +64,47 @@ public record Distribution(Path executable, Map<String, String> environment, boo
                 code.pop().iconst_1();
               }
               code.with(element);
-            });
+            }));
+  }
+
+  /// The current build, except that the intervals of anti-entropy of ten seconds or more last
+  /// hours. So no periodic full sync repairs a change that an agent has failed to report.
+  ///
+  /// @param scratch receives the changed class, which precedes the jars on the class path
+  public static Distribution withRareFullSyncs(Path scratch) {
+    var changed = new AtomicBoolean();
+    Distribution distribution =
+        withChangedClass(
+            scratch.resolve("rare-full-syncs"),
+            "org/consulkv/registry/sync/SyncIntervals.class",
+            ClassTransform.transformingMethodBodies(
+                method -> method.methodName().equalsString("<clinit>"),
+                (code, element) -> {
+                  if (element instanceof ConstantInstruction constant
+                      && constant.constantValue() instanceof Long seconds
+                      && seconds >= 10) {
+                    code.loadConstant(seconds * 1_000);
+                    changed.set(true);
+                  } else {
+                    code.with(element);
+                  }
+                }));
+    if (!changed.get()) {
+      throw new AssertionError("SyncIntervals has no constant of ten seconds or more");
+    }
+    return distribution;
+  }
+
+  private static Distribution withChangedClass(Path classes, String name, ClassTransform change) {
+    Path executable = current().program();
+    Path jar = executable.resolveSibling("../lib/consul.jar").normalize();
     try (var jars = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null);
         InputStream original = Objects.requireNonNull(jars.getResourceAsStream(name), name)) {
       ClassFile format = ClassFile.of();
       Files.createDirectories(classes.resolve(name).getParent());
       Files.write(
           classes.resolve(name),
-          format.transformClass(format.parse(original.readAllBytes()), returnsOne));
+          format.transformClass(format.parse(original.readAllBytes()), change));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,0 +1,355 @@
+package org.consulkv.faults.discovery;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consulkv.faults.discovery.Deployment.Token;
+import org.consulkv.faults.discovery.Instance.Expectation;
+import org.consulkv.faults.discovery.Observer.Sighting;
+import org.consulkv.faults.node.Client;
+import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.RandomDelays;
+
+/// Checks the contract of discovery (`docs/reference/discovery.md`) under partial faults.
+///
+/// The checker owns the backends, so it knows which of them are alive. It works in steps. A step
+/// changes about half of the [Instance]s, and then judges every [Observer] whose agent can reach a
+/// leader: within [#BOUND], it must list exactly the living backends. Each fault lasts for several
+/// steps, and one more follows after it has healed. So an answer that is right only once the fault
+/// is over fails the check. So does an answer from the cache for outages, if the fault is
+/// elsewhere.
+///
+/// Nothing may correct a wrong answer by accident, because the bound is far longer than the few
+/// seconds that the contract allows, so that it holds on a busy machine too:
+///
+/// - The agents' periodic full sync is hours apart.
+/// - Blocking queries and streams wait ten minutes.
+/// - Each [Lookup] has a token of its own, so that it shares no cached view with another.
+///
+/// The seed chooses where the backends run, their actions and the targets of faults. Threads and
+/// time are real, so a replay may need several attempts.
+///
+/// Threading: confined to its creator. Observers run on virtual threads.
+public final class DiscoveryChecker implements AutoCloseable {
+  private static final Duration BOUND =
+      Duration.ofSeconds(Long.getLong("faults.bound_seconds", 60));
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+  private static final int STEPS_PER_FAULT = 2;
+  private static final int OBSERVERS_SHOWN = 12;
+
+  /// On a busy machine, an agent may get no response from its servers for a moment.
+  private static final int OUTAGE_ANSWERS_TOLERATED = 3;
+
+  private final long seed;
+  private final Random random;
+  private final Deployment deployment;
+  private final Journal journal = new Journal();
+  private final List<Instance> instances = new ArrayList<>();
+  private final List<Observer> observers = new ArrayList<>();
+  private final Map<Lookup, Token> tokens = new ConcurrentHashMap<>();
+  private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+  private final Queue<String> outageAnswers = new ConcurrentLinkedQueue<>();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  /// An observer's last answer in a step.
+  ///
+  /// @param wrong the ports that it lists or omits against the contract
+  /// @param after the time from the start of the judgement
+  private record Verdict(Observer observer, Sighting seen, List<Integer> wrong, Duration after) {
+    boolean isRight() {
+      return seen.ports().isPresent() && wrong.isEmpty();
+    }
+  }
+
+  private DiscoveryChecker(Deployment deployment, long seed) {
+    this.deployment = deployment;
+    this.seed = seed;
+    random =
+        new Random(new Random(seed).nextLong()); // the first numbers of similar seeds are close
+  }
+
+  /// Starts the agents, backends and observers, and returns when all answers are right.
+  ///
+  /// @param folder for the agents' data and logs
+  public static DiscoveryChecker start(Path folder, long seed) {
+    var checker = new DiscoveryChecker(Deployment.start(folder), seed);
+    try {
+      checker.startInstances();
+      checker.startObservers();
+      checker.judge();
+      return checker;
+    } catch (AssertionError | RuntimeException e) {
+      checker.close();
+      throw e;
+    }
+  }
+
+  private void startInstances() {
+    for (Registration registration : Registration.values()) {
+      add(registration, PartialFault.any(deployment.clients(), random));
+      add(registration, PartialFault.any(deployment.servers(), random));
+    }
+    add(Registration.PROBED_SERVICE, deployment.remote());
+    add(Registration.HEARTBEAT_SERVICE, deployment.remote());
+    add(Registration.PRESENCE_SERVICE, deployment.remote());
+    instances.forEach(Instance::start);
+  }
+
+  private void add(Registration registration, Node agent) {
+    instances.add(
+        new Instance("web-" + instances.size(), registration, agent, deployment, journal));
+  }
+
+  private void startObservers() {
+    rotateObserverTokens();
+    deployment.createPolicy("alias", "service \"alias\" { policy = \"write\" }");
+    Token aliasToken = deployment.createToken("alias", "discover");
+    for (Node agent : deployment.agents()) {
+      List<Instance> aliased =
+          instances.stream()
+              .filter(it -> Lookup.ALIAS_CHECKS.isAvailable(it.subject(), agent))
+              .toList();
+      aliased.forEach(instance -> registerAlias(agent, instance, aliasToken));
+      for (Lookup lookup : Lookup.values()) {
+        var context =
+            new Observer.Context(
+                () -> Objects.requireNonNull(tokens.get(lookup)).secret(),
+                () -> deployment.starts(agent),
+                aliased,
+                violations::add);
+        Stream.of(Subject.values())
+            .filter(subject -> lookup.isAvailable(subject, agent))
+            .forEach(subject -> start(new Observer(lookup, subject, agent, context)));
+      }
+    }
+    deployment.clients().forEach(this::askBothDatacenters);
+  }
+
+  private static void registerAlias(Node agent, Instance of, Token token) {
+    String node = of.agent().equals(agent) ? "" : Deployment.name(of.agent());
+    String service =
+        """
+        {"ID":"alias-%1$s","Name":"alias","Check":{"AliasNode":"%2$s","AliasService":"%1$s"}}\
+        """
+            .formatted(of.id(), node);
+    Client client = agent.client().withToken(token::secret);
+    Deployment.succeed(
+        "register an alias", () -> client.put("/v1/agent/service/register", service));
+  }
+
+  private void start(Observer observer) {
+    observers.add(observer);
+    if (observer.lookup().waits()) {
+      inBackground(observer, observer::watch);
+    }
+  }
+
+  /// Imitates applications that keep asking for both datacenters, also while one is down.
+  private void askBothDatacenters(Node client) {
+    Observer remote = observer(Lookup.DNS, Subject.REMOTE_SERVICE, client);
+    repeat(remote, LOOK_INTERVAL, remote::look);
+    repeat(remote, LOOK_INTERVAL, () -> Thread.startVirtualThread(remote::resolveAnotherService));
+    Observer local = observer(Lookup.STALE_READ, Subject.KEYS, client);
+    repeat(
+        local,
+        Deployment.RETRY_DELAY,
+        () -> {
+          if (local.getsOutageAnswer()) {
+            outageAnswers.add(local + " at " + Journal.now());
+          }
+        });
+  }
+
+  private void repeat(Observer observer, Duration pause, Runnable task) {
+    inBackground(
+        observer,
+        () -> {
+          while (!Thread.currentThread().isInterrupted()) {
+            task.run();
+            LockSupport.parkNanos(pause.toNanos());
+          }
+        });
+  }
+
+  private Observer observer(Lookup lookup, Subject subject, Node agent) {
+    return observers.stream()
+        .filter(it -> it.lookup() == lookup && it.subject() == subject && it.agent().equals(agent))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private void inBackground(Observer observer, Runnable task) {
+    threads.execute(() -> {
+      try {
+        task.run();
+      } catch (AssertionError | RuntimeException e) {
+        violations.add(observer + " cannot read an answer: " + e);
+      }
+    });
+  }
+
+  List<Instance> instances() {
+    return List.copyOf(instances);
+  }
+
+  void rotateObserverTokens() {
+    for (Lookup lookup : Lookup.values()) {
+      Token former = tokens.put(lookup, deployment.createToken("discover"));
+      if (former != null) {
+        deployment.deleteToken(former);
+      }
+    }
+  }
+
+  /// Injects a fault, checks the contract while it lasts, heals it, and checks again.
+  ///
+  /// @throws AssertionError with the seed, the observers, and the events of the instances
+  public void check(PartialFault fault) {
+    var delays = new RandomDelays(random.nextLong());
+    change(); // the fault starts while these changes are on their way
+    delays.pause(Duration.ZERO, Duration.ofSeconds(1));
+    outageAnswers.clear();
+    PartialFault.Injected injected = fault.inject(deployment, this, random);
+    journal.addFault(fault + ": " + injected.details());
+    long endNanos = System.nanoTime() + fault.minimumDuration().toNanos();
+    for (int i = 0; i < STEPS_PER_FAULT || System.nanoTime() - endNanos < 0; i++) {
+      change();
+      judge();
+      delays.pause(Duration.ZERO, Duration.ofSeconds(2));
+    }
+    if (fault.sparesTheDatacenter() && outageAnswers.size() > OUTAGE_ANSWERS_TOLERATED) {
+      violations.add("a healthy datacenter was treated as unreachable by " + outageAnswers);
+    }
+    injected.heal().run();
+    journal.addFault(fault + " has healed");
+    change();
+    judge();
+  }
+
+  private void change() {
+    Reachability reachability = Reachability.of(deployment);
+    for (Instance instance : instances) {
+      if (random.nextInt(5) < 3) {
+        instance.change(random, reachability);
+      }
+    }
+  }
+
+  private void judge() {
+    Reachability reachability = Reachability.of(deployment);
+    List<Verdict> verdicts = judge(reachability);
+    if (!verdicts.stream().allMatch(Verdict::isRight)) {
+      // After an unplanned election, a cut link may separate other agents from the leader.
+      Reachability now = Reachability.of(deployment);
+      verdicts = now.equals(reachability) ? verdicts : judge(now);
+    }
+    List<Verdict> failed = verdicts.stream().filter(verdict -> !verdict.isRight()).toList();
+    if (!failed.isEmpty() || !violations.isEmpty()) {
+      throw new AssertionError(report(failed));
+    }
+    verdicts.stream()
+        .max(Comparator.comparing(Verdict::after))
+        .ifPresent(slowest ->
+            System.out.printf(
+                "%s all observers were right after %d ms; the last was %s%n",
+                Journal.now(), slowest.after().toMillis(), slowest.observer()));
+  }
+
+  private List<Verdict> judge(Reachability reachability) {
+    long startNanos = System.nanoTime();
+    Map<Instance, Expectation> expected =
+        instances.stream().collect(Collectors.toMap(it -> it, it -> it.expectation(reachability)));
+    List<CompletableFuture<Verdict>> verdicts =
+        observers.stream()
+            .filter(it -> reachability.reachesLeader(it.agent(), it.subject().datacenter()))
+            .map(
+                it -> CompletableFuture.supplyAsync(() -> await(it, expected, startNanos), threads))
+            .toList();
+    return verdicts.stream().map(CompletableFuture::join).toList();
+  }
+
+  private static Verdict await(
+      Observer observer, Map<Instance, Expectation> expected, long startNanos) {
+    while (true) {
+      Sighting seen = observer.look();
+      var verdict =
+          new Verdict(
+              observer,
+              seen,
+              seen.ports()
+                  .map(ports -> wrong(ports, observer.subject(), expected))
+                  .orElse(List.of()),
+              Duration.ofNanos(System.nanoTime() - startNanos));
+      if (verdict.isRight() || verdict.after().compareTo(BOUND) > 0) {
+        return verdict;
+      }
+      LockSupport.parkNanos(LOOK_INTERVAL.toNanos());
+    }
+  }
+
+  private static List<Integer> wrong(
+      List<Integer> listed, Subject subject, Map<Instance, Expectation> expected) {
+    List<Integer> wrong = new ArrayList<>(listed);
+    expected.forEach((instance, expectation) -> {
+      if (instance.subject() != subject) {
+        return;
+      }
+      if (expectation == Expectation.EITHER) {
+        wrong.removeIf(instance::hasHad);
+      } else if (expectation == Expectation.LISTED
+          && !wrong.remove(Integer.valueOf(instance.port()))) {
+        wrong.add(instance.port());
+      }
+    });
+    return wrong;
+  }
+
+  private String report(List<Verdict> failed) {
+    var text = new StringBuilder("discovery broke its contract with seed " + seed + "\n");
+    violations.stream().limit(OBSERVERS_SHOWN).forEach(it -> text.append(it).append('\n'));
+    text.append("%d observers were wrong after %s%n".formatted(failed.size(), BOUND));
+    for (Verdict verdict : failed.subList(0, Math.min(failed.size(), OBSERVERS_SHOWN))) {
+      text.append(verdict.observer()).append(':');
+      List<Integer> listed = verdict.seen().ports().orElse(List.of());
+      for (int port : verdict.wrong()) {
+        text.append(listed.contains(port) ? " lists port " : " omits port ").append(port);
+      }
+      text.append(" (").append(verdict.seen().details()).append(")\n");
+    }
+    failed.stream()
+        .skip(OBSERVERS_SHOWN)
+        .map(Verdict::observer)
+        .collect(
+            Collectors.groupingBy(
+                it -> it.subject() + " on " + Deployment.name(it.agent()),
+                TreeMap::new,
+                Collectors.mapping(Observer::lookup, Collectors.toList())))
+        .forEach((where, lookups) -> text.append("also %s: %s%n".formatted(where, lookups)));
+    List<Integer> ports = failed.stream().flatMap(verdict -> verdict.wrong().stream()).toList();
+    List<Instance> affected =
+        instances.stream().filter(it -> ports.stream().anyMatch(it::hasHad)).toList();
+    return text + "events:\n" + journal.of(affected);
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    instances.forEach(Instance::close);
+    deployment.close();
+  }
+}

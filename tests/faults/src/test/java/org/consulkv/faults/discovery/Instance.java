@@ -1,0 +1,333 @@
+package org.consulkv.faults.discovery;
+
+import static org.consulkv.faults.discovery.Deployment.succeed;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.consulkv.faults.discovery.Deployment.Token;
+import org.consulkv.faults.discovery.Registration.Evidence;
+import org.consulkv.faults.node.Answer;
+import org.consulkv.faults.node.Client;
+import org.consulkv.faults.node.Node;
+import org.jspecify.annotations.Nullable;
+
+/// A service ID or a key, with the backends that are registered under it one after the other. It
+/// knows the truth: whether its present backend must be listed.
+///
+/// Threading: one thread changes it. Other threads read the token and the port.
+final class Instance implements AutoCloseable {
+  private enum State {
+    UNREGISTERED,
+    RUNNING,
+    HUNG,
+    DEAD,
+    DRAINING
+  }
+
+  private enum Action {
+    /// Registers a new backend under the same ID, and then kills the former one.
+    REPLACE,
+    /// Deregisters the instance, and replaces it at once.
+    RECREATE,
+    HANG,
+    RESUME,
+    KILL,
+    DRAIN,
+    END_DRAIN,
+    DEREGISTER
+  }
+
+  /// The answers that the contract allows.
+  enum Expectation {
+    LISTED,
+    OMITTED,
+    EITHER
+  }
+
+  private final String id;
+  private final Registration registration;
+  private final Node agent;
+  private final Deployment deployment;
+  private final Journal journal;
+  private final Client client;
+  private final List<Integer> ports = new ArrayList<>();
+  private State state = State.UNREGISTERED;
+  private boolean registrationTokenDeleted;
+  private @Nullable Backend backend;
+  private volatile Token token;
+  private volatile int port;
+
+  Instance(
+      String id, Registration registration, Node agent, Deployment deployment, Journal journal) {
+    this.id = id;
+    this.registration = registration;
+    this.agent = agent;
+    this.deployment = deployment;
+    this.journal = journal;
+    deployment.createPolicy(id, rules());
+    token = deployment.createToken(id);
+    client = agent.client().withToken(this::secret);
+  }
+
+  private String secret() {
+    return token.secret();
+  }
+
+  private String rules() {
+    String key = "key \"backends/%s\" { policy = \"write\" }".formatted(id);
+    return switch (registration) {
+      case CONFIGURED_SERVICE, PROBED_SERVICE, HEARTBEAT_SERVICE, PRESENCE_SERVICE ->
+          "service \"web\" { policy = \"write\" }";
+      case SERVER_PROBED_KEY -> key + " node_prefix \"server\" { policy = \"write\" }";
+      case PROBED_KEY, HEARTBEAT_KEY, PRESENCE_KEY ->
+          key + " node \"%s\" { policy = \"write\" }".formatted(Deployment.name(agent));
+    };
+  }
+
+  String id() {
+    return id;
+  }
+
+  Node agent() {
+    return agent;
+  }
+
+  Subject subject() {
+    if (registration.isKey()) {
+      return Subject.KEYS;
+    }
+    return Subject.SERVICE.isLocalTo(agent) ? Subject.SERVICE : Subject.REMOTE_SERVICE;
+  }
+
+  /// The port of the present backend.
+  int port() {
+    return port;
+  }
+
+  /// Whether the present backend or a former one has this port.
+  boolean hasHad(int some) {
+    return ports.contains(some);
+  }
+
+  Expectation expectation(Reachability reachability) {
+    if (!reachability.reachesLeader(agent) && registration != Registration.SERVER_PROBED_KEY) {
+      // Gossip reports a dead agent, but not one that merely cannot report.
+      return deployment.isDown(agent) && !registration.isKey()
+          ? Expectation.OMITTED
+          : Expectation.EITHER;
+    }
+    if (state != State.RUNNING) {
+      return Expectation.OMITTED;
+    }
+    // Good news needs a valid token, and only heartbeats bring a new one.
+    boolean cannotRecover =
+        registrationTokenDeleted && !registration.isKey() && evidence() == Evidence.PROBE;
+    return cannotRecover ? Expectation.EITHER : Expectation.LISTED;
+  }
+
+  private Evidence evidence() {
+    return registration.evidence();
+  }
+
+  /// Takes one of the actions that are possible now.
+  void change(Random random, Reachability reachability) {
+    List<Action> possible =
+        actions().stream().filter(action -> isPossible(action, reachability)).toList();
+    if (!possible.isEmpty()) {
+      take(possible.get(random.nextInt(possible.size())));
+    }
+  }
+
+  /// The actions in this state; the more likely ones are repeated.
+  private List<Action> actions() {
+    return switch (state) {
+      case UNREGISTERED -> List.of(Action.REPLACE);
+      case RUNNING ->
+          List.of(
+              Action.KILL,
+              Action.KILL,
+              Action.HANG,
+              Action.HANG,
+              Action.DRAIN,
+              Action.DEREGISTER,
+              Action.REPLACE,
+              Action.RECREATE);
+      case HUNG -> List.of(Action.RESUME, Action.RESUME, Action.REPLACE);
+      case DEAD -> List.of(Action.REPLACE, Action.REPLACE, Action.RECREATE, Action.DEREGISTER);
+      case DRAINING -> List.of(Action.END_DRAIN, Action.RECREATE);
+    };
+  }
+
+  private boolean isPossible(Action action, Reachability reachability) {
+    boolean reachable = reachability.acceptsChanges(agent);
+    return switch (action) {
+      case HANG -> evidence() != Evidence.PRESENCE;
+      case RESUME -> true;
+      // Only the TTL of an hour would end a presence whose loss the agent cannot report.
+      case KILL ->
+          evidence() != Evidence.PRESENCE
+              || (registration.isKey() ? reachable : !deployment.isDown(agent));
+      case DRAIN -> reachable && !registration.isKey();
+      case REPLACE, RECREATE, END_DRAIN, DEREGISTER -> reachable;
+    };
+  }
+
+  void start() {
+    take(Action.REPLACE);
+  }
+
+  private void take(Action action) {
+    state =
+        switch (action) {
+          case REPLACE -> replace();
+          case RECREATE -> {
+            deregister();
+            yield replace();
+          }
+          case HANG -> {
+            backend().setHung(true);
+            yield State.HUNG;
+          }
+          case RESUME -> {
+            backend().setHung(false);
+            yield State.RUNNING;
+          }
+          case KILL -> {
+            backend().awaitPresence();
+            backend().close();
+            yield State.DEAD;
+          }
+          case DRAIN -> setMaintenance(true);
+          case END_DRAIN -> setMaintenance(false);
+          case DEREGISTER -> {
+            deregister();
+            backend().close();
+            yield State.UNREGISTERED;
+          }
+        };
+    journal.add(this, "%s, port %d is %s".formatted(action, port, state));
+  }
+
+  private Backend backend() {
+    return Objects.requireNonNull(backend);
+  }
+
+  private State replace() {
+    Backend former = backend;
+    String heartbeat =
+        registration.isKey() ? "/v1/kv-heartbeat/backends/" : "/v1/agent/check/pass/service:";
+    Backend next = new Backend(agent, heartbeat + id, this::secret);
+    backend = next;
+    port = next.port();
+    ports.add(port);
+    if (evidence() == Evidence.PROBE) {
+      next.listen(deployment.network().testHostAddress());
+    }
+    register();
+    registrationTokenDeleted = false;
+    if (evidence() == Evidence.HEARTBEATS) {
+      next.sendHeartbeats();
+    } else if (evidence() == Evidence.PRESENCE) {
+      next.holdPresence();
+    }
+    if (former != null) {
+      former.close();
+    }
+    return State.RUNNING;
+  }
+
+  private void register() {
+    String address = deployment.network().testHostAddress();
+    String url = "http://%s:%d/".formatted(address, port);
+    boolean probed = evidence() == Evidence.PROBE;
+    if (registration.isKey()) {
+      String path =
+          "/v1/kv/backends/%s?%s%s"
+              .formatted(
+                  id,
+                  probed
+                      ? "interval=1s&timeout=900ms&http=" + Client.escape(url)
+                      : "check-ttl=" + registration.ttl(),
+                  registration == Registration.SERVER_PROBED_KEY ? "&probe-from=servers" : "");
+      succeed("write " + this, () -> client.put(path, Integer.toString(port)));
+      return;
+    }
+    String check =
+        probed
+            ? "\"HTTP\":\"%s\",\"Interval\":\"1s\",\"Timeout\":\"2s\"".formatted(url)
+            : "\"TTL\":\"%s\"".formatted(registration.ttl());
+    String fields =
+        "\"ID\":\"%s\",\"Name\":\"web\",\"Address\":\"%s\",\"Port\":%d,\"Check\":{%s}"
+            .formatted(id, address, port, check);
+    if (registration == Registration.CONFIGURED_SERVICE) {
+      configure("{\"service\":{%s,\"token\":\"%s\"}}".formatted(fields, secret()));
+    } else {
+      succeed(
+          "register " + this, () -> client.put("/v1/agent/service/register", "{" + fields + "}"));
+    }
+  }
+
+  private void deregister() {
+    if (registration.isKey()) {
+      succeed("delete " + this, () -> client.delete("/v1/kv/backends/" + id));
+    } else if (registration == Registration.CONFIGURED_SERVICE) {
+      configure("{}");
+    } else {
+      succeed(
+          "deregister " + this,
+          () -> {
+            Answer answer = client.put("/v1/agent/service/deregister/" + id, "");
+            return answer instanceof Answer.Reply reply && reply.status() == 404
+                ? new Answer.Reply(200, 0, "deregistered by an earlier attempt")
+                : answer;
+          });
+    }
+  }
+
+  private void configure(String json) {
+    Path file = deployment.configDirectory(agent).resolve(id + ".json");
+    try {
+      Files.writeString(file, json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    succeed("reload for " + this, () -> agent.client().put("/v1/agent/reload", ""));
+  }
+
+  private State setMaintenance(boolean enable) {
+    String path = "/v1/agent/service/maintenance/%s?enable=%s".formatted(id, enable);
+    succeed("set the maintenance mode of " + this, () -> client.put(path, ""));
+    return enable ? State.DRAINING : State.RUNNING;
+  }
+
+  /// Continues with a new token and deletes the former one, as Vault does when a lease ends. The
+  /// backend does not register again.
+  void rotateToken() {
+    Token former = token;
+    token = deployment.createToken(id);
+    if (evidence() == Evidence.PRESENCE && (state == State.RUNNING || state == State.DRAINING)) {
+      backend().holdPresence();
+    }
+    deployment.deleteToken(former);
+    registrationTokenDeleted = true;
+    journal.add(this, "its token was rotated");
+  }
+
+  @Override
+  public void close() {
+    if (backend != null) {
+      backend.close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%s (%s on %s)".formatted(id, registration, Deployment.name(agent));
+  }
+}
