@@ -130,7 +130,7 @@ class ReplacedHistoryTest {
     await(third, "/v1/catalog/services", "living");
     Await.until(() -> !third.get("/v1/catalog/services").contains("dead"));
     await(client, KEY + "?stale&raw", "copied");
-    if (restores || !overtakes) { // otherwise nothing tells this from a restart
+    if (restores || !overtakes) { // otherwise it looks like a restart
       Await.until(Duration.ofSeconds(25), watcher::isDone, () -> "the watcher still waits");
     }
     assertThat(third.put(KEY, "changed")).isEqualTo("200 true");

@@ -183,7 +183,7 @@ final class LocalServices implements AutoCloseable {
         .timelines()
         .onChange((datacenter, _) -> {
           if (datacenter.isEmpty()) {
-            antiEntropy.catalogInDoubt(keyChecks::resendResults);
+            antiEntropy.syncAllSoon(keyChecks::resendResults);
           }
         });
     afterStart(node, dependencies, virtual).execute(keyChecks::start);

@@ -38,7 +38,7 @@ final class BindingFile implements AutoCloseable {
   private boolean closed;
 
   /// @param cluster empty if the agent has none
-  /// @param joins the [#fingerprints] of the settings with which it has found its cluster
+  /// @param joins the [#fingerprints] of the settings with which it has joined its cluster
   /// @param others the clusters that it has met while its own was running
   record Content(String cluster, Set<String> joins, List<Server> servers, List<String> others) {}
 

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 ///   while its own servers answered, because a replacement does not exist beside the original.
 ///
 /// Servers are pinged for this, because gossip reports a failure only seconds later. An agent that
-/// moves forgets all members, so it takes nobody along.
+/// moves forgets all members, so it does not connect the two pools.
 ///
 /// This prevents accidents, not attacks: any member can forge a tag.
 ///
@@ -93,7 +93,7 @@ final class ClusterBinding {
   private long nextRecheckNanos;
   private long nextLogNanos;
 
-  /// How `retry_join` relates to the one with which this agent has found its cluster.
+  /// How `retry_join` relates to the one with which this agent has joined its cluster.
   private enum Settings {
     SAME,
     /// The next servers that it leads to are those of this agent.

@@ -81,7 +81,7 @@ public final class AntiEntropy implements AutoCloseable {
   private final SyncSchedule schedule = new SyncSchedule();
   private final Subscription subscription;
   private @Nullable Scheduled timer;
-  private @Nullable Scheduled doubtTimer;
+  private @Nullable Scheduled soonTimer;
   private boolean closed;
 
   /// The number of consecutive rounds that have failed.
@@ -167,15 +167,15 @@ public final class AntiEntropy implements AutoCloseable {
   /// at once, so the delay grows with the cluster.
   ///
   /// @param alongside runs at the same time, unless such a sync is already scheduled
-  public synchronized void catalogInDoubt(Runnable alongside) {
-    if (!closed && doubtTimer == null) {
-      doubtTimer = timers.after(backoff.pause(1), () -> endDoubt(alongside));
+  public synchronized void syncAllSoon(Runnable alongside) {
+    if (!closed && soonTimer == null) {
+      soonTimer = timers.after(backoff.pause(1), () -> syncAllNow(alongside));
     }
   }
 
-  private void endDoubt(Runnable alongside) {
+  private void syncAllNow(Runnable alongside) {
     synchronized (this) {
-      doubtTimer = null;
+      soonTimer = null;
       if (closed) {
         return;
       }

@@ -233,8 +233,8 @@ public final class Cluster {
     if (isConfirmed) {
       seen.correct(seenBefore, answer);
     }
-    boolean isInDoubt = timelines.answered(datacenter, before, answer, isConfirmed);
-    if (isInDoubt && query instanceof Read<?> && confirming.add(datacenter)) {
+    boolean needsConfirmation = timelines.answered(datacenter, before, answer, isConfirmed);
+    if (needsConfirmation && query instanceof Read<?> && confirming.add(datacenter)) {
       AsyncErrors.whenDone(
           call(query, CallOptions.of(options.token()).in(datacenter)),
           (_, _) -> confirming.remove(datacenter));

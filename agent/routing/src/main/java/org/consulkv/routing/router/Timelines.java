@@ -117,7 +117,7 @@ public final class Timelines {
   ///
   /// @param before from before the query was sent
   /// @param isConfirmed whether the query was linearizable
-  /// @return whether the state is earlier than a known one, and a leader could tell why
+  /// @return whether the state is earlier than a known one, and a leader could confirm it
   boolean answered(String datacenter, Known before, Provenance answer, boolean isConfirmed) {
     if (answer.cluster() == 0) {
       return false;
