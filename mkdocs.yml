@@ -85,6 +85,7 @@ nav:
           - HTTP API (OpenAPI): reference/openapi.md
           - Key-value API: reference/kv.md
           - Stream API: reference/streams.md
+          - Discovery guarantees: reference/discovery.md
           - Health check reference: reference/health-checks.md
           - Health-checked key API: reference/key-health.md
           - Java reference: reference/jvm.md
