@@ -158,7 +158,7 @@ public record CheckDefinition(
     return probe.type();
   }
 
-  private boolean isAlias() {
+  public boolean isAlias() {
     return type() == Probe.Type.ALIAS;
   }
 

@@ -14,9 +14,9 @@ public interface AliasSource {
   record Aliased(String id, String name, CheckStatus status, String output) {}
 
   /// Reports the checks of the target now and after each change, until the watch is closed; an
-  /// empty value if the service or node does not exist. Of a service, these are its own checks. The
-  /// alias check itself is omitted. A source may report only the worst check. Calls come from any
-  /// thread, one at a time, and must not block.
+  /// empty value if the service or node does not exist. A service fails with its node, so it has
+  /// that node's checks too. The alias check itself is omitted. A source may report only the worst
+  /// check. Calls come from any thread, one at a time, and must not block.
   ///
   /// @param check the alias check, whose token may be needed
   /// @param target with an empty node for this agent

@@ -17,6 +17,7 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.AliasSource;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
@@ -68,7 +69,10 @@ public final class LocalAliasSource implements AliasSource {
   private void checksChanged(String serviceId) {
     List<LocalWatch> watches;
     synchronized (byTarget) {
-      watches = List.copyOf(byTarget.getOrDefault(FoldedName.of(serviceId), Set.of()));
+      watches =
+          serviceId.isEmpty() // the checks of the node count for every target
+              ? byTarget.values().stream().flatMap(Set::stream).toList()
+              : List.copyOf(byTarget.getOrDefault(FoldedName.of(serviceId), Set.of()));
     }
     if (!watches.isEmpty()) {
       updates.request(watches);
@@ -136,11 +140,12 @@ public final class LocalAliasSource implements AliasSource {
           serviceId.isEmpty() || state.service(serviceId).isPresent()
               ? Optional.of(state.checksOf(serviceId))
               : Optional.empty();
-      report(checks);
-      return checks.map(List::size).orElse(0);
+      List<LocalCheck> ofNode = serviceId.isEmpty() ? List.of() : state.checksOf("");
+      report(checks, ofNode);
+      return checks.map(List::size).orElse(0) + ofNode.size();
     }
 
-    private void report(Optional<List<LocalCheck>> checks) {
+    private void report(Optional<List<LocalCheck>> checks, List<LocalCheck> ofNode) {
       Optional<String> token = permissions.flatMap(_ -> callerToken(aliasId));
       boolean isFinal = refreshed.getAndSet(false);
       boolean wasDenied = retry != null;
@@ -149,7 +154,8 @@ public final class LocalAliasSource implements AliasSource {
         retry = null;
       }
       if (token.isEmpty() || checks.isEmpty() || mayRead(token.get(), checks.get())) {
-        changed.accept(checks.map(this::withoutAlias));
+        changed.accept(
+            checks.map(own -> Stream.concat(withoutAlias(own), inherited(ofNode, token)).toList()));
         return;
       }
       var refresh =
@@ -177,27 +183,52 @@ public final class LocalAliasSource implements AliasSource {
 
     /// The checks are tested too, because the service may have been replaced since they were read.
     private boolean mayRead(String token, List<LocalCheck> checks) {
-      Caller caller;
-      try {
-        caller = permissions.orElseThrow().authenticate(token);
-      } catch (ApiException _) {
-        return false; // The token does not exist, or is not known here yet.
-      }
       if (serviceId.isEmpty()) {
-        return caller.has(AgentPermissions.toReadNode(state.node().name()));
+        return mayReadNode(token);
       }
-      return Stream.concat(
-              state.service(serviceId).map(it -> it.service().name()).stream(),
-              checks.stream().map(it -> it.check().serviceName()))
-          .allMatch(name -> caller.has(AgentPermissions.toReadService(name)));
+      return authenticate(token)
+          .filter(caller ->
+              Stream.concat(
+                      state.service(serviceId).map(it -> it.service().name()).stream(),
+                      checks.stream().map(it -> it.check().serviceName()))
+                  .allMatch(name -> caller.has(AgentPermissions.toReadService(name))))
+          .isPresent();
     }
 
-    private List<Aliased> withoutAlias(List<LocalCheck> checks) {
+    private boolean mayReadNode(String token) {
+      return authenticate(token)
+          .filter(caller -> caller.has(AgentPermissions.toReadNode(state.node().name())))
+          .isPresent();
+    }
+
+    private Optional<Caller> authenticate(String token) {
+      try {
+        return Optional.of(permissions.orElseThrow().authenticate(token));
+      } catch (ApiException _) {
+        return Optional.empty(); // The token does not exist, or is not known here yet.
+      }
+    }
+
+    private Stream<Aliased> withoutAlias(List<LocalCheck> checks) {
       return checks.stream()
           .filter(check -> !FoldedName.same(check.id(), aliasId))
-          .map(check -> aliased(check.check()))
-          .toList();
+          .map(check -> aliased(check.check()));
     }
+
+    /// Returns the checks of the node that count for a service. Alias checks do not, because two of
+    /// them would keep each other critical. Without `node:read`, a token learns only the status.
+    private Stream<Aliased> inherited(List<LocalCheck> ofNode, Optional<String> token) {
+      boolean isVisible = ofNode.isEmpty() || token.isEmpty() || mayReadNode(token.get());
+      return ofNode.stream()
+          .filter(it -> it.definition() == null || !it.definition().isAlias())
+          .map(it -> aliased(it.check()))
+          .map(it -> isVisible ? it : concealed(it));
+    }
+  }
+
+  private static Aliased concealed(Aliased check) {
+    String output = PresenceOutput.matches(check.output()) ? check.output() : "";
+    return new Aliased("", "a check of the node", check.status(), output);
   }
 
   static Aliased aliased(Check check) {

@@ -28,6 +28,7 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +50,47 @@ class LocalAliasSourceTest {
     assertThat(agent.catalogCheck("a").status()).isEqualTo("critical");
     agent.result("service:db", CheckStatus.PASSING, "up");
     assertThat(agent.catalogCheck("a").status()).isEqualTo("passing");
+  }
+
+  @Test
+  void aLocalServiceFailsWithItsNode() {
+    agent.check("{\"CheckID\":\"disk\",\"Name\":\"disk\",\"TTL\":\"9h\",\"Status\":\"passing\"}");
+    agent.result("disk", CheckStatus.CRITICAL, "full");
+    assertThat(local("a").status()).isEqualTo("critical");
+    agent.result("disk", CheckStatus.PASSING, "");
+    assertThat(local("a").status()).isEqualTo("passing");
+  }
+
+  @Test
+  void aliasesOfTheNodeDoNotKeepEachOtherCritical() {
+    agent.check(alias("one", "", "db"));
+    agent.check(alias("two", "", "db"));
+    agent.result("service:db", CheckStatus.CRITICAL, "down");
+    agent.result("service:db", CheckStatus.PASSING, "up");
+
+    assertThat(local("one").status()).isEqualTo("passing");
+    assertThat(local("two").status()).isEqualTo("passing");
+  }
+
+  @Test
+  void aServiceOfAnotherNodeFailsWithThatNode() throws InterruptedException {
+    AliasSource source =
+        new LocalAliasSource(
+            agent.state,
+            CatalogCheckSource.of(agent.cluster, agent.time, Backoff.EVERY_SECOND),
+            Optional.empty(),
+            () -> "",
+            agent.time);
+    Node other = new Node("", "other", "10.0.0.2", "dc1", null, null, Locality.NONE, 0, 0);
+    Service db = Service.of("other", "db", "db", 5432);
+    Check serf = Check.of("other", "serfHealth", "serf", "critical");
+    agent.changeCatalog(new Register(other, false, Optional.of(db), List.of(serf)));
+    CheckDefinition alias = SimulatedAgent.checkOf("{\"CheckID\":\"a\",\"AliasNode\":\"other\"}");
+
+    try (var _ = source.watch(alias, new Probe.Alias("other", "db"), reported::add)) {
+      assertThat(next())
+          .contains(List.of(new Aliased("serfHealth", "serf", CheckStatus.CRITICAL, "")));
+    }
   }
 
   @Test

@@ -20,9 +20,9 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
 
-/// Reads the checks of a node, or of a service on it, for an alias check. The result is empty if
-/// the target does not exist. It has only the id, status and the start of the name and output of
-/// the worst check, so its size does not grow with the target.
+/// Reads the checks of a node, and those of a service on it, for an alias check. The result is
+/// empty if the target does not exist. It has only the id, status and the start of the name and
+/// output of the worst check, so its size does not grow with the target.
 ///
 /// @param serviceId empty for the node itself
 public record AliasTarget(String node, String serviceId) implements Read<Optional<List<Check>>> {
@@ -56,7 +56,8 @@ public record AliasTarget(String node, String serviceId) implements Read<Optiona
 
   private List<Check> worst(List<Check> checks) {
     return checks.stream()
-        .filter(check -> FoldedName.same(check.serviceId(), serviceId))
+        .filter(
+            check -> check.serviceId().isEmpty() || FoldedName.same(check.serviceId(), serviceId))
         .max(Comparator.comparingInt(AliasTarget::severity))
         .map(check ->
             Check.of(node, check.id(), Quoting.abbreviate(check.name(), MAX_TEXT_CHARS), "")
