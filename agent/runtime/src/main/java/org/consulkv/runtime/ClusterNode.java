@@ -52,7 +52,6 @@ import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.server.ServerNode;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -161,10 +160,8 @@ record ClusterNode(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
 
-    server
-        .capability(Replication.class)
-        .detectOlderServers(
-            () -> node.servers().anyMatch(it -> MemberTags.runsRelease20(it.tags())));
+    server.detectOlderServers(
+        () -> node.servers().anyMatch(it -> MemberTags.runsRelease20(it.tags())));
     AclReplication.start(server, operations, tokens, dependencies.timers());
     server.failOverTo(QueryFailover.through(operations, cluster::datacenters));
     return new ClusterNode(

@@ -2,6 +2,7 @@ package org.consulkv.server;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -466,6 +467,11 @@ public final class Server implements AutoCloseable {
 
   public void configureRemovalBrake(BrakeSettings settings) {
     capability(Removals.class).configure(settings);
+  }
+
+  /// As [Replication#detectOlderServers].
+  public void detectOlderServers(BooleanSupplier present) {
+    capability(Replication.class).detectOlderServers(present);
   }
 
   /// Lets prepared queries fail over to other datacenters.

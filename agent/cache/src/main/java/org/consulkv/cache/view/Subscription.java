@@ -497,7 +497,7 @@ final class Subscription<E> {
     known = next.provenance();
     if (state.copy != null && next.contradicts(state.copy)) {
       rewinds.incrementAndGet();
-      views.selections.clear();
+      views.forgetSelections();
     }
     boolean isLive =
         state.isLive || call.isPoll || (!known.contact().isLeaderless() && isFollowed());

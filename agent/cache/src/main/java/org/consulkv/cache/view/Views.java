@@ -244,6 +244,11 @@ public final class Views implements AutoCloseable {
     onInvalidation.run();
   }
 
+  /// Discards what was selected from views, after the same index came to mean other rows.
+  void forgetSelections() {
+    selections.clear();
+  }
+
   /// Other changes show in the provenance of the views, so [Invalidation] finds them.
   private void timelineChanged(String datacenter, Timelines.Change change) {
     if (change == Timelines.Change.REWOUND) {
