@@ -107,6 +107,32 @@ class PartialFailuresTest {
   }
 
   @Test
+  void aPreparedQueryAtAnotherServerDoesNotTurnAWaitIntoPolling() {
+    var none = new PreparedQuery.Failover(0, List.of(), null);
+    createQuery(
+        new PreparedQuery.ServiceQuery("web", none, false, null, "", null, null, null, false));
+    View<KvEntry> view = ask(KEY, Level.STALE).value();
+    views.subscription(KEY, "", TOKEN).close();
+    Cluster cluster = views.context().cluster();
+    SimulatedServers.Member usual = servers.members.get(servers.lastCalled);
+    usual.isReachable = false;
+    var executed = cluster.execute(QUERY, CallOptions.of(TOKEN, QueryOptions.STALE));
+    pass(10);
+    assertThat(executed).isCompleted();
+    usual.isReachable = true;
+
+    var wait =
+        cluster.call(
+            ViewEncoding.request(KEY, view, 1 << 20),
+            CallOptions.of(
+                TOKEN, QueryOptions.STALE.blocking(view.index(), Duration.ofMinutes(1))));
+    pass(1);
+
+    assertThat(servers.members.get(servers.lastCalled)).isEqualTo(usual);
+    assertThat(wait).isNotDone();
+  }
+
+  @Test
   void aStaleReadLeavesAServerThatHasLostItsLeader() {
     assertThat(staleValue()).isEqualTo("old");
     servers.members.get(servers.lastCalled).loseLeader();

@@ -210,7 +210,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
               () -> CompletableFuture.completedFuture(List.of("dc1", "dc2")),
               (_, _, _) -> timingOut()));
       new Cluster(
-              router(time, new SeededRandomSource(1)),
+              router(time, new SeededRandomSource(name.hashCode())),
               Optional.of(server),
               methods,
               _ -> executor,

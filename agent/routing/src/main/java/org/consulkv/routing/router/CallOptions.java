@@ -39,7 +39,7 @@ public record CallOptions(
     return new CallOptions(token, datacenter, query, known, needsLeader, false);
   }
 
-  /// Names the server process that has last answered this agent; see [Timelines].
+  /// Names the server process that has answered this agent's last wait; see [Timelines].
   CallOptions after(long process) {
     return new CallOptions(
         token, datacenter, query, known.withProcess(process), needsLeader, holds);

@@ -234,6 +234,9 @@ public final class Cluster {
       seen.correct(seenBefore, answer);
     }
     boolean needsConfirmation = timelines.answered(datacenter, before, answer, isConfirmed);
+    if (options.query().blocks()) {
+      timelines.waitedAt(datacenter, answer);
+    }
     if (needsConfirmation && query instanceof Read<?> && confirming.add(datacenter)) {
       AsyncErrors.whenDone(
           call(query, CallOptions.of(options.token()).in(datacenter)),

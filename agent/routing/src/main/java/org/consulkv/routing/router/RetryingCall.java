@@ -20,6 +20,7 @@ abstract class RetryingCall<T> {
   final CompletableFuture<T> result = new CompletableFuture<>();
   private final Account waitingPlaces;
   private int attempts;
+  private long waitedNanos;
   private boolean wasSent;
 
   /// The caller whose waiting place this call holds; null if it has none.
@@ -53,7 +54,13 @@ abstract class RetryingCall<T> {
 
   /// Schedules the next attempt. Returns false if `rpc_hold_timeout` has passed.
   boolean schedule(Runnable next) {
-    return router.retryForServer(attempts++, routedCall.sinceNanos(), next);
+    return router.retryForServer(attempts++, routedCall.sinceNanos() + waitedNanos, next);
+  }
+
+  /// Records the time that a blocking query has waited on a server. It does not count toward
+  /// `rpc_hold_timeout`, or the query would fail in every slow election.
+  void addWait(long nanos) {
+    waitedNanos += nanos;
   }
 
   /// Returns the request for the attempt that starts.

@@ -34,7 +34,7 @@ public record RoutedCall(
   /// Lets a query move to another server. Its functions are called on any thread.
   ///
   /// @param blocks whether it waits for a change
-  /// @param repetition returns the request for a further attempt, with the rest of the wait
+  /// @param repetition returns the request for a further attempt, which may have a shorter wait
   /// @param isLeaderless tests whether an answer is from a server that has lost its leader
   public record Query(boolean blocks, Supplier<Bytes> repetition, Predicate<Bytes> isLeaderless) {}
 

@@ -203,6 +203,7 @@ final class ServerCall extends RetryingCall<Bytes> {
   private void startOver(RpcException failure) {
     boolean hasTimeLeft = router.nanos() - startNanos < routedCall.maxWait().toNanos();
     if (hasTimeLeft && (fallback == null || hasLasted(WAITED.multipliedBy(2)))) {
+      addWait(router.nanos() - sentNanos);
       fallback = null;
       tried.clear();
       if (failure.reason() != RpcException.Reason.NO_LEADER) {

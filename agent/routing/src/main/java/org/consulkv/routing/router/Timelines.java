@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
 /// - Their state is earlier than one that the agent has seen. That is also true of a server that is
 ///   behind, so it counts only if the leader has confirmed the state after the agent saw the other.
 /// - They have restarted. This is the only sign once the new history has overtaken the old one. So
-///   a blocking query names the server process that answered last, and any other process answers it
-///   at once. A process that is new to the agent means that the history may have been replaced.
+///   a blocking query names the server process that answered the last one, and any other process
+///   answers it at once. A process that is new to the agent means that the history may have been
+///   replaced.
 ///
 /// An answer from a server without state proves nothing, nor does one from another cluster's server
 /// without a leader, which a recovery may have left behind.
@@ -53,7 +54,7 @@ public final class Timelines {
   /// The latest state of a datacenter.
   ///
   /// @param rewinds counts [Change#REWOUND], so that concurrent queries report it once
-  /// @param process that of the last answer
+  /// @param process that of the last answer to a blocking query; before one, of the first answer
   record Known(long cluster, long restoreIndex, long stateIndex, long rewinds, long process) {}
 
   private static final class History {
@@ -77,7 +78,9 @@ public final class Timelines {
 
     /// Returns whether the process is new, and not the first.
     boolean addProcess(long answering) {
-      process = answering;
+      if (processes.isEmpty()) {
+        process = answering;
+      }
       boolean isNew = !processes.contains(answering) && !processes.isEmpty();
       processes.addLast(answering);
       if (processes.size() > MAX_PROCESSES) {
@@ -111,6 +114,15 @@ public final class Timelines {
             history.stateIndex,
             history.rewinds,
             history.process);
+  }
+
+  /// Records the process that has answered a blocking query. Other queries must not count: some go
+  /// to another server, and each of them would then end the next wait.
+  synchronized void waitedAt(String datacenter, Provenance answer) {
+    History history = histories.get(datacenter);
+    if (history != null && answer.cluster() != 0) {
+      history.process = answer.process();
+    }
   }
 
   /// Records the answer to a query.

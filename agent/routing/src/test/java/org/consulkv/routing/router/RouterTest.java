@@ -10,10 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.engine.error.ApiException;
@@ -105,6 +107,46 @@ class RouterTest {
 
     assertThat(answer).isCompletedWithValue(first);
     assertThat(any.toServer(three.routedCall(true).asQuery(query))).isCompletedWithValue(first);
+  }
+
+  /// Starts a blocking query that its only server ends after a minute, for lack of a leader.
+  private CompletableFuture<Bytes> waitUntilTheLeaderIsLost(UnaryOperator<RoutedCall> change) {
+    cluster.server("s1", "dc1");
+    var parked = new CompletableFuture<Bytes>();
+    cluster.answers.put("s1", () -> parked);
+    RoutedCall call =
+        new RoutedCall("api", Bytes.EMPTY, true, Duration.ofMinutes(5), cluster.time.nanos())
+            .asQuery(new RoutedCall.Query(true, () -> Bytes.EMPTY, _ -> false));
+    CompletableFuture<Bytes> answer = router.toServer(change.apply(call));
+    cluster.time.advance(Duration.ofMinutes(1));
+    cluster.fails("s1", Reason.NO_LEADER);
+    parked.completeExceptionally(new RpcException(Reason.NO_LEADER, "as the test says"));
+    return answer;
+  }
+
+  @Test
+  void aBlockingQueryOutlastsASlowElection() {
+    CompletableFuture<Bytes> answer = waitUntilTheLeaderIsLost(call -> call);
+
+    cluster.time.advance(Duration.ofSeconds(2));
+    cluster.answers.put("s1", () -> CompletableFuture.completedFuture(Bytes.utf8("changed")));
+    cluster.time.advance(Duration.ofSeconds(1));
+
+    assertThat(answer).isCompletedWithValue(Bytes.utf8("changed"));
+  }
+
+  @Test
+  void aBlockingQueryFailsIfNoLeaderIsElectedInTime() {
+    CompletableFuture<Bytes> answer = waitUntilTheLeaderIsLost(call -> call);
+
+    cluster.time.advance(FakeCluster.HOLD.plusSeconds(1));
+
+    assertThat(answer).isCompletedExceptionally();
+  }
+
+  @Test
+  void aBlockingQueryThatIsNotHeldFailsWithTheLeader() {
+    assertThat(waitUntilTheLeaderIsLost(RoutedCall::withoutWaiting)).isCompletedExceptionally();
   }
 
   @Test
