@@ -13,6 +13,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.net.StateOffer;
 import org.consulkv.gossip.net.StateOffer.Verdict;
 import org.consulkv.gossip.serf.Member;
@@ -61,6 +62,11 @@ final class ClusterBinding {
   /// Each review that waits for pings holds the state of another member in memory.
   private static final int MAX_WAITING = 8;
 
+  private static final int SMALL_POOL = 100;
+
+  /// A large pool spreads about five changes of members per second.
+  private static final Duration SPREAD_PER_MEMBER = Duration.ofMillis(200);
+
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
   private static final Verdict MERGE = new StateOffer.Merge();
@@ -106,6 +112,12 @@ final class ClusterBinding {
   interface Effects {
     /// Announces [#cluster] in the tags.
     void clusterChanged();
+
+    /// As [#clusterChanged], but after a random delay of up to this time.
+    void clusterFound(Duration maxDelay);
+
+    /// The number of members in the pool.
+    int members();
 
     /// Ends the calls to the servers of the former cluster.
     void moved();
@@ -240,10 +252,18 @@ final class ClusterBinding {
     save();
   }
 
+  /// All client agents of a pool find its cluster at once when the first server is bootstrapped or
+  /// upgraded. Thousands of new tags would delay other gossip for minutes, so they are spread. An
+  /// agent that is joining knows no members yet, and does not wait.
   private void bindIfFirst(String id) {
     if (!isServer && cluster.isEmpty() && !id.isEmpty()) {
       cluster = id;
-      effects.clusterChanged();
+      int members = effects.members();
+      if (members <= SMALL_POOL) {
+        effects.clusterChanged();
+      } else {
+        effects.clusterFound(Durations.multiply(SPREAD_PER_MEMBER, members - SMALL_POOL));
+      }
     }
   }
 

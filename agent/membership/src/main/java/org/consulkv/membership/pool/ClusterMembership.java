@@ -85,7 +85,7 @@ public final class ClusterMembership implements AutoCloseable {
             BindingFile.fingerprints(config.join().lan()),
             file.load(),
             parts.clock(),
-            new BindingEffects());
+            new BindingEffects(parts.timers()));
     lan = Pool.start(config, parts, network, metrics, this::onPoolEvent, binding, false);
     lanStarted.complete(lan);
     boolean inWan = config.role().server() && config.ports().serfWan() > 0;
@@ -508,9 +508,25 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   private final class BindingEffects implements ClusterBinding.Effects {
+    private final Timers timers;
+
+    BindingEffects(Timers timers) {
+      this.timers = timers;
+    }
+
     @Override
     public void clusterChanged() {
       AsyncErrors.report(lanStarted.thenAccept(pool -> pool.announceCluster(binding::cluster)));
+    }
+
+    @Override
+    public void clusterFound(Duration maxDelay) {
+      timers.after(Duration.ofNanos(randomSource.below(maxDelay.toNanos())), this::clusterChanged);
+    }
+
+    @Override
+    public int members() {
+      return running().map(GossipPool::memberCount).orElse(0);
     }
 
     @Override
