@@ -339,7 +339,7 @@ final class ClusterBinding {
             .findFirst()
             .orElse("");
     boolean isOwn =
-        id.isEmpty() || cluster.isEmpty()
+        (id.isEmpty() || cluster.isEmpty())
             ? offered.stream().anyMatch(this::hasPlaceOfOwnServer)
             : id.equals(cluster);
     mayRejoin.complete(isOwn || byOperator);
@@ -402,11 +402,11 @@ final class ClusterBinding {
     return servers.contains(new Server(node.name(), node.address()));
   }
 
-  private Verdict move(String id, String reason) {
+  private Verdict move(String id, String trigger) {
     LOG.atWarn()
-        .addKeyValue("cluster", id)
+        .addKeyValue("cluster", id.isEmpty() ? "unknown" : id)
         .addKeyValue("former_cluster", cluster)
-        .addKeyValue("reason", reason)
+        .addKeyValue("trigger", trigger)
         .log("this agent moves to another cluster");
     cluster = id;
     servers.clear();

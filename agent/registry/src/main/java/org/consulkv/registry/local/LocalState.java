@@ -537,7 +537,8 @@ public final class LocalState implements CheckListener {
         .map(local -> {
           Check published = unlisted.published(local);
           Stream<String> ofHeartbeat =
-              Stream.ofNullable(heartbeatTokens.get(id)).map(it -> tokens.registration(it, false));
+              Optional.ofNullable(heartbeatTokens.get(id)).stream()
+                  .map(it -> tokens.registration(it, false));
           return new CheckWrite(
               published,
               Stream.concat(Stream.of(plan().token(local)), ofHeartbeat).distinct().toList(),

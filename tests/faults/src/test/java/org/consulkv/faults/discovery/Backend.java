@@ -146,11 +146,15 @@ final class Backend implements AutoCloseable {
           new InetSocketAddress(
               agent.settings().host().address(), agent.settings().ports().http()));
       String request =
-          "PUT %s?presence HTTP/1.1\r\n"
-              + "Host: agent\r\n"
-              + "X-Consul-Token: %s\r\n"
-              + "Content-Length: 0\r\n\r\n";
-      socket.getOutputStream().write(request.formatted(heartbeatPath, token.get()).getBytes(UTF_8));
+          """
+          PUT %s?presence HTTP/1.1\r
+          Host: agent\r
+          X-Consul-Token: %s\r
+          Content-Length: 0\r
+          \r
+          """
+              .formatted(heartbeatPath, token.get());
+      socket.getOutputStream().write(request.getBytes(UTF_8));
       var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
       String line = lines.readLine();
       lastLine = String.valueOf(line);
