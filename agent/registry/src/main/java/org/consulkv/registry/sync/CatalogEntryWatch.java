@@ -3,15 +3,12 @@ package org.consulkv.registry.sync;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
-import org.consulkv.base.time.Durations;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
-import org.jspecify.annotations.Nullable;
 
 /// Watches this agent's entry in the catalog and starts a full sync soon after it changed. The
 /// leader or an operator may have removed the entry and all services, for example while the agent
@@ -21,8 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock.
 public final class CatalogEntryWatch implements AutoCloseable {
 
-  /// Number of changes without a longer pause; several are normal when an agent starts.
-  private static final int CHANGES_WITHOUT_BACKOFF = 5;
+  /// Number of recent changes without a longer pause. One start, removal or failed probe of the
+  /// agent causes up to three.
+  private static final int CHANGES_WITHOUT_BACKOFF = 20;
+
+  /// The time for which a change counts as recent.
+  private static final Duration RECENT = Duration.ofMinutes(2);
 
   /// Two agents with the same id or name overwrite each other's entry. The pause doubles up to this
   /// limit.
@@ -38,7 +39,6 @@ public final class CatalogEntryWatch implements AutoCloseable {
   private int changes;
   private long seenIndex = -1;
   private boolean syncDue;
-  private @Nullable Scheduled pauseReset;
 
   private CatalogEntryWatch(
       LongFunction<CompletableFuture<Long>> entry,
@@ -72,10 +72,7 @@ public final class CatalogEntryWatch implements AutoCloseable {
     if (index != seenIndex && !syncDue) {
       syncDue = true;
       timers.after(randomUpTo(pause(++changes)), this::changed);
-      if (pauseReset != null) {
-        pauseReset.cancel();
-      }
-      pauseReset = timers.after(Durations.multiply(MAX_PAUSE, 2), this::resetPause);
+      timers.after(RECENT, this::forgetChange);
     }
     seenIndex = index;
     return new WatchLoop.Next(index, MIN_QUERY_INTERVAL);
@@ -98,8 +95,8 @@ public final class CatalogEntryWatch implements AutoCloseable {
     syncAll.run();
   }
 
-  private synchronized void resetPause() {
-    changes = 0;
+  private synchronized void forgetChange() {
+    changes--;
   }
 
   private static Duration pause(int changes) {
@@ -114,10 +111,5 @@ public final class CatalogEntryWatch implements AutoCloseable {
   @Override
   public void close() {
     task.close();
-    synchronized (this) {
-      if (pauseReset != null) {
-        pauseReset.cancel();
-      }
-    }
   }
 }
