@@ -33,6 +33,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.registry.keycheck.NodeKeyChecks;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
@@ -110,6 +111,7 @@ final class FakeAgent implements Agent {
             new RequestLog(config.log()::slowRequestThreshold, () -> {}, timers));
     cluster.add(QueryFailover.OPERATIONS);
     cluster.add(List.of(RemoteTokens.OPERATION));
+    cluster.add(NodeKeyChecks.operations((_, _, _) -> {}));
     tokenSource =
         server
             .<TokenSource>map(Server::tokens)

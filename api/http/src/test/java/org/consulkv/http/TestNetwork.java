@@ -72,11 +72,15 @@ final class TestNetwork implements ServerDirectory, RpcClient {
 
   /// The router of an agent in this datacenter.
   Router router(String datacenter, Leadership leadership, Timers timers) {
+    return router(datacenter, leadership, timers, Duration.ofSeconds(7));
+  }
+
+  Router router(String datacenter, Leadership leadership, Timers timers, Duration holdTimeout) {
     return new Router(
         this,
         this,
         leadership,
-        RouterConfig.of(datacenter, Duration.ofSeconds(7), () -> 1),
+        RouterConfig.of(datacenter, holdTimeout, () -> 1),
         new SystemClock(),
         timers,
         new SystemRandomSource(),

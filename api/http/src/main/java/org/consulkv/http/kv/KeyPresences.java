@@ -4,12 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.stream.Presences;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.PresenceOutput;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -30,14 +32,24 @@ import org.consulkv.state.kv.Key;
 /// name that id, and the leader ignores them for another check. A blocking query on the id ends the
 /// request, so that a client that still runs can open one for the successor.
 ///
-/// Servers of release 2.0 report no id. A request then applies to whichever check the key has.
+/// A loss that an outage has kept from the leader is repeated, because a new leader would even
+/// restart the TTL. The client may have reconnected meanwhile, to any agent. So each repetition
+/// names its age, and the leader ignores it if it has received a heartbeat since the loss.
+///
+/// Servers of release 2.0 report no id. A request then applies to whichever check the key has, and
+/// its loss is not repeated.
 ///
 /// Threading: thread-safe.
 final class KeyPresences {
   private static final Duration MAX_WAIT = Duration.ofMinutes(5);
+  private static final Duration REPEAT_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MAX_LOSS_AGE = Duration.ofHours(1);
+  private static final Set<ErrorKind> TEMPORARY =
+      Set.of(ErrorKind.NO_LEADER, ErrorKind.UNKNOWN_OUTCOME, ErrorKind.OVERLOADED);
 
   private final Presences presences = new Presences();
-  private final Backoff backoff = Backoff.slow(new SystemRandomSource());
+  private final RandomSource random = new SystemRandomSource();
+  private final Backoff backoff = Backoff.slow(random);
   private final Cluster cluster;
 
   /// @param datacenter empty for this one
@@ -89,6 +101,11 @@ final class KeyPresences {
         : failedFuture(failure);
   }
 
+  /// Whether the same call may succeed later.
+  private static boolean isTemporary(Throwable failure) {
+    return RpcErrors.isOutage(failure) || TEMPORARY.contains(ApiErrors.asApi(failure).kind());
+  }
+
   private final class TtlCheck implements Presences.Registration {
     private final Key key;
     private final String id;
@@ -107,9 +124,32 @@ final class KeyPresences {
 
     @Override
     public CompletableFuture<?> reportLoss() {
+      return sendLoss(cluster.router().nanos(), Duration.ZERO, options);
+    }
+
+    /// Completes after one attempt, so that repetitions do not delay the next request for the key.
+    private CompletableFuture<Void> sendLoss(long lostNanos, Duration age, CallOptions attempt) {
       return cluster
-          .execute(new Heartbeat(key, Check.CRITICAL, PresenceOutput.LOST, id()), options)
-          .exceptionallyCompose(KeyPresences::unlessRemoved);
+          .execute(new Heartbeat(key, Check.CRITICAL, PresenceOutput.LOST, id, age), attempt)
+          .exceptionallyCompose(failure -> {
+            if (id.isEmpty() || !isTemporary(failure) || age.compareTo(MAX_LOSS_AGE) > 0) {
+              return unlessRemoved(failure);
+            }
+            cluster.router().timers().after(random.around(REPEAT_PAUSE), () -> repeat(lostNanos));
+            return completedFuture(null);
+          });
+    }
+
+    private void repeat(long lostNanos) {
+      Duration age = Duration.ofNanos(cluster.router().nanos() - lostNanos);
+      AsyncErrors.whenDone(
+          AsyncErrors.attempt(() -> sendLoss(lostNanos, age, options.withoutHolding())),
+          (_, failure) -> {
+            if (failure != null) {
+              Presences.warnOfUnreportedLoss(
+                  new KeyInDatacenter(key, options.datacenter()), AsyncErrors.cause(failure));
+            }
+          });
     }
 
     @Override

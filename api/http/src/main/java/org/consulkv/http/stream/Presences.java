@@ -134,6 +134,14 @@ public final class Presences {
     open.forEach(Presence::removed);
   }
 
+  /// Logs that a loss will not be reported.
+  public static void warnOfUnreportedLoss(Object check, Throwable cause) {
+    LOG.atWarn()
+        .addKeyValue("check", check)
+        .addKeyValue("error", cause.getMessage())
+        .log("failed to report the loss of presence; the TTL of the check applies");
+  }
+
   /// One open request.
   ///
   /// Threading: confined to its event loop.
@@ -240,7 +248,9 @@ public final class Presences {
       if (lines != null) {
         lines.cancel(false);
       }
-      AsyncErrors.whenDone(step(() -> leave(byClient), this::reportFailed), (_, _) -> forget());
+      AsyncErrors.whenDone(
+          step(() -> leave(byClient), failure -> warnOfUnreportedLoss(check, failure)),
+          (_, _) -> forget());
       return true;
     }
 
@@ -252,13 +262,6 @@ public final class Presences {
           subject.present.computeIfPresent(
               registration.id(), (_, count) -> count == 1 ? null : count - 1);
       return byClient && others == null ? registration.reportLoss() : DONE;
-    }
-
-    private void reportFailed(Throwable failure) {
-      LOG.atWarn()
-          .addKeyValue("check", check)
-          .addKeyValue("error", failure.getMessage())
-          .log("failed to report the loss of presence; the TTL of the check applies");
     }
 
     private void forget() {

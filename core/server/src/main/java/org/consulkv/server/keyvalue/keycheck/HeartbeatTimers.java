@@ -52,11 +52,18 @@ final class HeartbeatTimers {
     private boolean used;
     private CompletableFuture<?> lastReport = DONE;
 
+    /// Null until this leader has received a heartbeat.
+    private @Nullable Long heartbeatNanos;
+
     /// The result of `lastReport` while that is in progress; null for an expiry.
     private @Nullable CheckResult proposed;
 
     Deadline(long dueNanos) {
       this.dueNanos = dueNanos;
+    }
+
+    boolean hasHeartbeatWithin(Duration age, long nowNanos) {
+      return heartbeatNanos != null && nowNanos - heartbeatNanos < age.toNanos();
     }
 
     /// Whether no earlier report can still change the state.
@@ -78,10 +85,15 @@ final class HeartbeatTimers {
   /// status is refused. The [loss of presence][PresenceOutput] does not restart the TTL, and does
   /// not hide an earlier failure.
   ///
+  /// @param age of the result, which is ignored if there was a heartbeat within that time
   /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
-  synchronized CompletableFuture<?> heartbeat(BoundKey bound, CheckResult result, Context context) {
+  synchronized CompletableFuture<?> heartbeat(
+      BoundKey bound, CheckResult result, Duration age, Context context) {
     OwnCheck own = Objects.requireNonNull(bound.binding().own());
     Deadline deadline = deadline(bound, own);
+    if (deadline.hasHeartbeatWithin(age, clock.nanos())) {
+      return deadline.lastReport;
+    }
     Optional<String> output = outputIfStatusIs(result.status(), bound, deadline);
     boolean lost =
         result.status().equals(Check.CRITICAL) && PresenceOutput.matches(result.output());
@@ -92,6 +104,7 @@ final class HeartbeatTimers {
       context.limiter().admitEssentialWrite(context.caller());
     }
     if (!lost) {
+      deadline.heartbeatNanos = clock.nanos();
       deadline.dueNanos = clock.nanos() + own.ttl().toNanos();
     }
     if (output.isEmpty()

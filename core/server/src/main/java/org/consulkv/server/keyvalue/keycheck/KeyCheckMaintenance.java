@@ -119,10 +119,11 @@ public final class KeyCheckMaintenance {
 
   /// As [HeartbeatTimers#heartbeat]. Between two leaders no deadline is kept, because the next one
   /// grants a full TTL.
-  CompletableFuture<?> heartbeat(BoundKey bound, CheckResult result, Context context) {
+  CompletableFuture<?> heartbeat(
+      BoundKey bound, CheckResult result, Duration age, Context context) {
     return Objects.requireNonNullElseGet(term, Term::new)
         .heartbeats
-        .heartbeat(bound, result, context);
+        .heartbeat(bound, result, age, context);
   }
 
   /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It

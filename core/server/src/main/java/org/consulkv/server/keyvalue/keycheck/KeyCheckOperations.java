@@ -1,5 +1,6 @@
 package org.consulkv.server.keyvalue.keycheck;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -219,15 +220,17 @@ public final class KeyCheckOperations {
   /// Sets the status of a key's TTL check, and restarts its TTL. It runs on the leader.
   ///
   /// @param checkId the [TtlCheckId] that the key must have; empty for any
-  public record Heartbeat(Key key, String status, String note, String checkId)
+  /// @param age how long ago the status was observed. It is ignored if the leader has received a
+  ///   heartbeat since then
+  public record Heartbeat(Key key, String status, String note, String checkId, Duration age)
       implements Action<Void> {
     public Heartbeat(Key key, String status, String note) {
-      this(key, status, note, "");
+      this(key, status, note, "", Duration.ZERO);
     }
 
     /// The same heartbeat for one check of the key.
     public Heartbeat onlyFor(String id) {
-      return new Heartbeat(key, status, note, id);
+      return new Heartbeat(key, status, note, id, age);
     }
 
     @Override
@@ -269,7 +272,7 @@ public final class KeyCheckOperations {
                       ErrorKind.NOT_FOUND, "The key does not exist or has no TTL check"));
       return context
           .capability(KeyCheckMaintenance.class)
-          .heartbeat(bound, new CheckResult(bound.ownId(), status, note), context)
+          .heartbeat(bound, new CheckResult(bound.ownId(), status, note), age, context)
           .thenAccept(_ -> {});
     }
   }

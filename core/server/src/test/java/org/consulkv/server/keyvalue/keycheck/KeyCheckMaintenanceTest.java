@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.LogException;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.health.KeyHealthCommand;
 import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Key;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +70,24 @@ class KeyCheckMaintenanceTest {
 
     keys.heartbeat("a", PASSING);
     assertExpiresAfter(TTL);
+  }
+
+  @Test
+  void aLateLossOfPresenceCountsUnlessAHeartbeatHasFollowedIt() {
+    keys.put("a", BoundKeys.ttl(TTL, Duration.ZERO));
+    keys.heartbeat("a", PASSING);
+    node.time.advance(ofSeconds(3));
+
+    reportLoss(ofSeconds(4));
+    assertThat(keys.health("a").status()).isEqualTo(PASSING);
+
+    reportLoss(ofSeconds(2));
+    assertThat(keys.health("a").status()).isEqualTo(CRITICAL);
+  }
+
+  private void reportLoss(Duration age) {
+    node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), CRITICAL, PresenceOutput.LOST, "", age))
+        .join();
   }
 
   @Test
