@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
@@ -202,7 +203,7 @@ final class ServerCall extends RetryingCall<Bytes> {
   /// Forgets the attempts before a wait, because their results are outdated.
   private void startOver(RpcException failure) {
     boolean hasTimeLeft = router.nanos() - startNanos < routedCall.maxWait().toNanos();
-    if (hasTimeLeft && (fallback == null || hasLasted(WAITED.multipliedBy(2)))) {
+    if (hasTimeLeft && (fallback == null || hasLasted(Durations.multiply(WAITED, 2)))) {
       addWait(router.nanos() - sentNanos);
       fallback = null;
       tried.clear();

@@ -65,9 +65,13 @@ public final class Replication {
   public void requireComplete(Data data, Snapshot state) {
     if (!isComplete(data, state)) {
       throw ApiException.refused(
-          "datacenter %s has not replicated the %s of the primary datacenter %s yet;"
-                  .formatted(datacenter, data.description, primary)
-              + " check the WAN pool and acl.tokens.replication");
+          "datacenter "
+              + datacenter
+              + " has not replicated the "
+              + data.description
+              + " of the primary datacenter "
+              + primary
+              + " yet; check the WAN pool and acl.tokens.replication");
     }
   }
 
