@@ -364,7 +364,7 @@ public final class Request {
       putCredentials(all);
     }
     for (Map.Entry<String, List<String>> header : headers.entrySet()) {
-      if (isTarget || !header.getKey().matches("Host|Authorization|Cookie2?|X-Consul-Token")) {
+      if (isTarget || !header.getKey().matches("(?i)Host|Authorization|Cookie2?|X-Consul-Token")) {
         all.put(header.getKey(), header.getValue());
       }
     }
