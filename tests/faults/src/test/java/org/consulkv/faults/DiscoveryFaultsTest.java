@@ -15,11 +15,13 @@ import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every way of asking lists exactly the living instances, while parts of the deployment fail.
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@Isolated("its six agents start without caches, which would starve other tests")
 @FaultTier
 class DiscoveryFaultsTest {
   private static final List<PartialFault> SHORT_FORM =
