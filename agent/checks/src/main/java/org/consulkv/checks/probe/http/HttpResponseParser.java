@@ -189,10 +189,18 @@ final class HttpResponseParser {
     String value = text.substring(colon + 1).strip();
     switch (name) {
       case "location" -> location = location.or(() -> Optional.of(utf8(value)));
-      case "transfer-encoding" -> chunked |= Ascii.lower(value).endsWith("chunked");
+      case "transfer-encoding" -> parseTransferEncoding(value);
       case "content-length" -> parseContentLength(value);
       case "content-encoding" -> compressed |= COMPRESSION.matcher(Ascii.lower(value)).find();
       default -> {}
+    }
+  }
+
+  private void parseTransferEncoding(String value) throws ProbeException {
+    switch (Ascii.lower(value)) {
+      case "chunked" -> chunked = true;
+      case "identity", "" -> {}
+      default -> throw malformed("unsupported transfer encoding", value);
     }
   }
 

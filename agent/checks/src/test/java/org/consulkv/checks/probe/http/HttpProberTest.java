@@ -259,6 +259,8 @@ class HttpProberTest {
         "HTTP/1.1 302 Found~Location: /b~|unexpected EOF",
         "HTTP/1.1 200 OK~no colon~~|malformed MIME header line",
         "HTTP/1.1 200 OK~ a: b~~|malformed MIME header initial line",
+        "HTTP/1.1 200 OK~Transfer-Encoding: foo~~x|unsupported transfer encoding",
+        "HTTP/1.1 200 OK~Transfer-Encoding: gzip, chunked~~0~~|unsupported transfer encoding",
         "HTTP/1.1 200 OK~Content-Length: x~~|bad Content-Length",
         "HTTP/1.1 200 OK~Content-Length: 1~Content-Length: 2~~ab|multiple Content-Length",
       })
