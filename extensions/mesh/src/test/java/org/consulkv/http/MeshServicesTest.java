@@ -118,6 +118,23 @@ class MeshServicesTest {
     }
   }
 
+  @Test
+  void theIndexOfAnIngressLookupAdvancesWhenItsGatewayStopsRoutingThere() throws IOException {
+    String entry =
+        """
+        {"Kind":"ingress-gateway","Name":"moved","Listeners":[{"Port":80,"Services":[{"Name":"%s"}]}]}
+        """;
+    try (var own = new RunningApi();
+        RawClient client = own.client()) {
+      assertThat(client.put("/v1/config", entry.formatted("old")).answer().status()).isEqualTo(200);
+      String before = client.get("/v1/health/ingress/old").answer().header("X-Consul-Index");
+      assertThat(client.put("/v1/config", entry.formatted("new")).answer().status()).isEqualTo(200);
+      String after = client.get("/v1/health/ingress/old").answer().header("X-Consul-Index");
+
+      assertThat(Long.parseLong(after)).isGreaterThan(Long.parseLong(before));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"health, legacy", "health, *", "catalog, LEGACY", "catalog, *"})
   void theMeshReachesAServiceThroughItsTerminatingGateway(String list, String linked)

@@ -187,6 +187,20 @@ class LocalAliasSourceTest {
   }
 
   @Test
+  void noticesTheRemovalOfANodeWithoutChecks() throws InterruptedException {
+    Node other = new Node("", "other", "10.0.0.2", "dc1", null, null, Locality.NONE, 0, 0);
+    agent.changeCatalog(new Register(other, false, Optional.empty(), List.of()));
+    var source = CatalogCheckSource.of(agent.cluster, agent.time, Backoff.EVERY_SECOND);
+
+    try (var _ = source.watch(new Probe.Alias("other", ""), () -> "", reported::add)) {
+      assertThat(reported.poll(10, TimeUnit.SECONDS)).isPresent();
+      agent.changeCatalog(new Deregister("other", "", ""));
+
+      assertThat(reported.poll(10, TimeUnit.SECONDS)).isEmpty();
+    }
+  }
+
+  @Test
   void retriesAfterAFailedQuery() throws InterruptedException {
     Optional<List<Check>> checks = Optional.of(List.of());
     var later = new CompletableFuture<Indexed<Optional<List<Check>>>>();

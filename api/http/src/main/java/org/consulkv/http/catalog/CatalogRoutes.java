@@ -191,7 +191,12 @@ public final class CatalogRoutes {
     List<String> tags = request.query().all(Parameter.TAG);
     var read =
         new CatalogReads.Instances(
-            name, connect, tags, list(request, CatalogSelectors.INSTANCE), addresses(request));
+            name,
+            connect,
+            tags,
+            list(request, CatalogSelectors.INSTANCE),
+            addresses(request),
+            options.blocks());
     boolean counts = !connect && !ViewedRequests.includes(request);
     if (counts) {
       counters.count(name, tags);
@@ -207,8 +212,8 @@ public final class CatalogRoutes {
     ReadOptions options = reading.options(request);
     String name = required(request, "node name");
     var filter = Filter.parse(request.query().first(Parameter.FILTER), CatalogSelectors.SERVICE);
-    reading.answer(
-        request, options, new CatalogReads.OneNode(name, filter, addresses(request)), format);
+    var read = new CatalogReads.OneNode(name, filter, addresses(request), options.index() > 1);
+    reading.answer(request, options, read, format);
   }
 
   private void gatewayServices(ApiRequest request) {

@@ -40,7 +40,8 @@ public final class CatalogQueries {
         || view.first(CatalogTables.CHECK_ID, health, WatchSet.NONE).isPresent();
   }
 
-  /// The node with this name. A node that does not exist has no index.
+  /// The node with this name. A node that does not exist has the index of all nodes, so that its
+  /// removal ends a wait.
   public static Indexed<Optional<NodeServices>> node(
       StateView view, WatchSet watches, String name) {
     return withServices(view, watches, view.first(CatalogTables.NODE_NAME, name, watches));
@@ -59,7 +60,7 @@ public final class CatalogQueries {
   private static Indexed<Optional<NodeServices>> withServices(
       StateView view, WatchSet watches, Optional<Node> node) {
     if (node.isEmpty()) {
-      return view.indexed(0, Optional.empty());
+      return view.indexed(view.lastIndex(CatalogTables.NODES), Optional.empty());
     }
     List<Service> services =
         view.prefix(CatalogTables.SERVICE_ID, Index.nameKey(node.get().name()), watches).toList();

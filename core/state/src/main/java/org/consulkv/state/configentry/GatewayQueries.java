@@ -66,7 +66,9 @@ public final class GatewayQueries {
   public static Indexed<List<Health>> ingressHealth(
       StateView view, WatchSet watches, String service) {
     ConfigLookup entries = ConfigLookup.of(view, watches);
-    long index = view.lastIndex(CatalogTables.SERVICES);
+    // A gateway that no longer routes there has changed or lost its entry.
+    long index =
+        Math.max(view.lastIndex(CatalogTables.SERVICES), view.lastIndex(ConfigTable.TABLE));
     List<Health> instances = new ArrayList<>();
     for (ConfigEntry gateway : entries.all(INGRESS_GATEWAY)) {
       if (servicesOf(entries, gateway).stream()

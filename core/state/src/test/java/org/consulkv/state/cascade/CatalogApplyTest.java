@@ -215,9 +215,9 @@ class CatalogApplyTest {
   }
 
   @Test
-  void reportsNoIndexForAMissingNode() {
+  void reportsTheIndexOfAllNodesForAMissingOne() {
     driver.register("n1");
-    assertThat(node("none").index()).isEqualTo(1);
+    assertThat(node("none").index()).isEqualTo(driver.index());
     assertThat(node("n1").index()).isEqualTo(driver.index());
   }
 

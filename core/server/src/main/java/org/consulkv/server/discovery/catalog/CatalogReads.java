@@ -43,15 +43,22 @@ public final class CatalogReads {
   private CatalogReads() {}
 
   /// A node, by its name or id, with the selected services.
-  public record OneNode(String name, Filter<Service> selection, WanAddresses addresses)
+  ///
+  /// @param hasSeenNode whether the caller waits with an index above 1, and so may have seen the
+  ///   node. Otherwise a missing node has no index, as in Consul
+  public record OneNode(
+      String name, Filter<Service> selection, WanAddresses addresses, boolean hasSeenNode)
       implements CatalogRead<Optional<NodeServices>> {
     @Override
     public Indexed<Optional<NodeServices>> evaluate(ReadContext context) {
-      return CatalogQueries.nodeByNameOrId(context.snapshot(), context.watches(), name)
-          .map(found ->
-              found
-                  .map(all -> new NodeServices(all.node(), selection.of(all.services())))
-                  .map(addresses::services));
+      var node = CatalogQueries.nodeByNameOrId(context.snapshot(), context.watches(), name);
+      if (node.value().isEmpty() && !hasSeenNode) {
+        return context.snapshot().indexed(0, Optional.empty());
+      }
+      return node.map(found ->
+          found
+              .map(all -> new NodeServices(all.node(), selection.of(all.services())))
+              .map(addresses::services));
     }
 
     @Override
@@ -163,15 +170,19 @@ public final class CatalogReads {
   ///
   /// @param connect whether to return the instances that the service mesh uses to reach the
   ///   service; as in Consul, tags then have no effect
+  /// @param waits whether it is a blocking query. With `connect`, its index then advances with
+  ///   every instance, and not only with the first as in Consul
   public record Instances(
       String service,
       boolean connect,
       List<String> tags,
       ListOptions<Instance> options,
-      WanAddresses addresses)
+      WanAddresses addresses,
+      boolean waits)
       implements CatalogRead<List<Instance>>, ViewRead<Health, List<Instance>> {
     public Instances {
       tags = connect ? List.of() : tags;
+      waits &= connect; // so that other reads share their response
     }
 
     @Override
@@ -181,6 +192,10 @@ public final class CatalogReads {
           connect
               ? GatewayQueries.meshNodes(snapshot, context.watches(), service)
               : CatalogQueries.serviceNodes(snapshot, context.watches(), service);
+      if (waits) {
+        long index = GatewayQueries.meshHealth(snapshot, context.watches(), service).index();
+        found = new Indexed<>(Math.max(index, found.index()), found.value());
+      }
       return found.map(all -> select(all, options, snapshot));
     }
 

@@ -80,7 +80,7 @@ class CatalogReadsTest {
             all(CatalogSelectors.HEALTH),
             AS_THEY_ARE),
         new CatalogReads.Instances(
-            "web", false, List.of(), all(CatalogSelectors.INSTANCE), AS_THEY_ARE),
+            "web", false, List.of(), all(CatalogSelectors.INSTANCE), AS_THEY_ARE, false),
         new CatalogReads.Nodes(all(CatalogSelectors.NODE), AS_THEY_ARE),
         new CatalogReads.Services(),
         new HealthReads.Checks(

@@ -266,6 +266,11 @@ final class Call extends CallRequest implements Admission {
     return read(admitted(), read, waitingOptions(), ResultEncoder.none(), part);
   }
 
+  /// The index of a blocking query; 0 for another call.
+  long waitsAfter() {
+    return waitingOptions().index();
+  }
+
   private QueryOptions waitingOptions() {
     QueryOptions options = options();
     JsonNode index = head().path("MinQueryIndex");

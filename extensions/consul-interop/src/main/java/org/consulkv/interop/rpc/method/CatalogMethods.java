@@ -206,7 +206,10 @@ final class CatalogMethods {
 
   private static CatalogReads.OneNode node(Call call) {
     return new CatalogReads.OneNode(
-        call.required("Node"), call.filter(CatalogSelectors.SERVICE), addresses(call));
+        call.required("Node"),
+        call.filter(CatalogSelectors.SERVICE),
+        addresses(call),
+        call.waitsAfter() > 1);
   }
 
   private static CompletableFuture<Answer> instances(Call call, ServiceCounters counters) {
@@ -220,7 +223,8 @@ final class CatalogMethods {
             call.flag("Connect"),
             tags(call),
             list(call, call.filter(CatalogSelectors.INSTANCE)),
-            addresses(call));
+            addresses(call),
+            call.waitsAfter() > 0);
     if (!read.connect()) {
       counters.count(name, read.tags());
       counters.countIfMissing(name, call.gateway(), call.caller(), call.loop);
