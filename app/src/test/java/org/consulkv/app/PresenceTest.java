@@ -416,6 +416,10 @@ class PresenceTest {
 
   @Test
   void aSessionEndsOnlyWithTheTtlAlsoThroughAnAlias() {
+    put(
+        client,
+        "agent/check/pass/configured?",
+        ""); // the alias also mirrors the checks of the node
     var subject = new Subject(Kind.SERVICE, client, "1h");
     Response presence = subject.open();
     String alias = "alias-" + subject.name;
