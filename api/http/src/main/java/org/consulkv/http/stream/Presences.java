@@ -134,7 +134,7 @@ public final class Presences {
     open.forEach(Presence::removed);
   }
 
-  /// Logs that a loss will not be reported.
+  /// Warns that the loss of a presence will not be reported.
   public static void warnOfUnreportedLoss(Object check, Throwable cause) {
     LOG.atWarn()
         .addKeyValue("check", check)
