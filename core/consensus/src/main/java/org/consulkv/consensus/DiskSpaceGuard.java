@@ -14,7 +14,7 @@ import org.consulkv.ports.LogException.Reason;
 /// Threading: thread-safe.
 final class DiskSpaceGuard {
   /// Reserved for Ratis: preallocated segments, and the files with its term and its configuration.
-  static final long RESERVED_BYTES = 2L * RatisSettings.PREALLOCATED_BYTES;
+  static final long RESERVED_BYTES = 2L * LogSegment.PREALLOCATED_BYTES;
 
   private final Path directory;
   private final FreeSpace freeSpace;

@@ -44,7 +44,7 @@ final class Elections {
     this.receiver = receiver;
     this.rpc = rpc;
     Path directory = RaftServerConfigKeys.storageDir(server.getProperties()).getFirst().toPath();
-    this.votes = new RaftMetadataBackup(RatisNode.groupDirectory(directory).resolve("current"));
+    this.votes = new RaftMetadataBackup(GroupLayout.groupDirectory(directory).resolve("current"));
   }
 
   /// How often Ratis has tried to ask for a vote.
@@ -94,7 +94,7 @@ final class Elections {
   /// Saves the current term before this server replies to any request. Ratis keeps a term in memory
   /// that it could not store, and does not try again.
   void saveTerm() throws IOException {
-    votes.saveTerm(server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm());
+    votes.saveTerm(server.getDivision(GroupLayout.GROUP).getInfo().getCurrentTerm());
   }
 
   /// Stands at the leader's request, on the thread of the receiver.
@@ -123,7 +123,7 @@ final class Elections {
         || current.asked().contains(voter)) {
       var ballot =
           new Ballot(
-              RatisPeers.voters(server.getDivision(RatisNode.GROUP).getRaftConf()),
+              RatisPeers.voters(server.getDivision(GroupLayout.GROUP).getRaftConf()),
               server.getId().toString(),
               rpc.eligibility().completeness(request.getCandidateLastEntry().getTerm()));
       current = new Round(term, request.getPreVote(), new HashSet<>(), ballot);

@@ -78,11 +78,11 @@ final class LogDirectory {
 
   LogDirectory(RatisLogConfig config) {
     this.config = config;
-    this.group = RatisNode.groupDirectory(config.directory());
+    this.group = GroupLayout.groupDirectory(config.directory());
     this.quarantine = new Quarantine(config.directory(), new SystemClock());
     this.current = group.resolve("current");
     this.segments = new LogFiles(current);
-    this.snapshots = new SnapshotFiles(RatisStateMachine.snapshotDirectory(group));
+    this.snapshots = new SnapshotFiles(GroupLayout.snapshotDirectory(group));
     this.metadata = new RaftMetadataBackup(current);
   }
 
@@ -210,7 +210,7 @@ final class LogDirectory {
   static void requireState(Path group) throws IOException {
     requireNoRecordOfDivergence(group);
     List<SnapshotFiles.Snapshot> all =
-        new SnapshotFiles(RatisStateMachine.snapshotDirectory(group)).newestFirst();
+        new SnapshotFiles(GroupLayout.snapshotDirectory(group)).newestFirst();
     long committed = LogProgress.read(group).committed();
     LogFiles.Range log =
         new LogFiles(group.resolve("current"))

@@ -36,7 +36,7 @@ public final class LogRecovery {
       throw new IOException("there is no log in " + config.directory());
     }
     LogFiles.Range log = directory.check().log();
-    LogDirectory.requireState(RatisNode.groupDirectory(config.directory()));
+    LogDirectory.requireState(GroupLayout.groupDirectory(config.directory()));
     directory.deleteLossRecords();
     // An index after all entries; the first leader writes the configuration to the log at this
     // index.
@@ -51,7 +51,7 @@ public final class LogRecovery {
   }
 
   private static Path current(Path directory) {
-    return RatisNode.groupDirectory(directory).resolve("current");
+    return GroupLayout.groupDirectory(directory).resolve("current");
   }
 
   /// The last entry of a server. Of several servers, the one with the greatest term, and within
@@ -66,7 +66,7 @@ public final class LogRecovery {
   /// @param directory of the log
   /// @throws IOException if the files are too damaged to recover a cluster from them
   public static Optional<LastEntry> lastEntry(Path directory) throws IOException {
-    Path group = RatisNode.groupDirectory(directory);
+    Path group = GroupLayout.groupDirectory(directory);
     try {
       LogDirectory.requireState(group);
     } catch (DamagedLogException e) {
@@ -74,7 +74,7 @@ public final class LogRecovery {
           e.condition().detail() + "; recover from another server or from a backup", e);
     }
     Stream<TermIndex> snapshots =
-        new SnapshotFiles(RatisStateMachine.snapshotDirectory(group))
+        new SnapshotFiles(GroupLayout.snapshotDirectory(group))
             .newestFirst().stream().map(SnapshotFiles.Snapshot::at);
     Stream<TermIndex> entries = new LogFiles(group.resolve("current")).last().stream();
     return Stream.concat(snapshots, entries)
@@ -87,7 +87,7 @@ public final class LogRecovery {
   ///
   /// @param directory of the log
   public static Optional<String> logDamage(Path directory) throws IOException {
-    return new LogFiles(RatisNode.groupDirectory(directory).resolve("current")).firstDamage();
+    return new LogFiles(GroupLayout.groupDirectory(directory).resolve("current")).firstDamage();
   }
 
   private static void check(RatisLogConfig config, List<Peer> members) {

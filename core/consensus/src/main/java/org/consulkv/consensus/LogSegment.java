@@ -26,6 +26,9 @@ import org.consulkv.base.file.DirectInput;
 /// @param end index of the last entry; [Long#MAX_VALUE] while the segment is open
 /// @see "Apache Ratis 3.3.0, SegmentedRaftLogFormat and SegmentedRaftLogReader"
 record LogSegment(Path file, long start, long end) {
+  /// The file grows in steps of this size, so that most writes do not change its length.
+  static final int PREALLOCATED_BYTES = 4 << 20;
+
   private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
   private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);

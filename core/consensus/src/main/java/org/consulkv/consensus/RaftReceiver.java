@@ -58,7 +58,7 @@ final class RaftReceiver {
     if (isWriting(request.getEntries(0).getIndex())) {
       throw new IOException(STILL_WRITING);
     }
-    RaftServer.Division division = server.getDivision(RatisNode.GROUP);
+    RaftServer.Division division = server.getDivision(GroupLayout.GROUP);
     // Likewise after a failed write, whose entries stay in the cache.
     requireNoFailedWrite(division);
     TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
@@ -102,7 +102,7 @@ final class RaftReceiver {
   ///
   /// @throws IOException if this server has had contact with a leader or a candidate
   void bootstrap(RaftPeer self) throws IOException {
-    if (server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm() > 0) {
+    if (server.getDivision(GroupLayout.GROUP).getInfo().getCurrentTerm() > 0) {
       throw new IOException("cannot bootstrap a cluster: the log is in use");
     }
     TermIndex first = TermIndex.valueOf(1, 0);
@@ -136,7 +136,7 @@ final class RaftReceiver {
     return RaftRpcRequestProto.newBuilder()
         .setRequestorId(sender.toByteString())
         .setReplyId(server.getId().toByteString())
-        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RatisNode.GROUP));
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GroupLayout.GROUP));
   }
 
   /// Processes a part of a snapshot.
@@ -151,7 +151,7 @@ final class RaftReceiver {
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     awaitWrites();
-    RaftServer.Division division = server.getDivision(RatisNode.GROUP);
+    RaftServer.Division division = server.getDivision(GroupLayout.GROUP);
     if (request.getSnapshotChunk().getDone()) {
       reconcileLog(division.getRaftLog(), request);
     }

@@ -71,7 +71,7 @@ final class RaftRpc implements AutoCloseable {
       limits = limits.withMessageBytes(message);
     }
     RpcServer server = RpcServer.start(config.bind(), methods, config.tls(), limits);
-    Duration maxWait = Duration.ofMillis(RatisSettings.electionMillis(config.raftMultiplier()));
+    Duration maxWait = Duration.ofMillis(RatisLogConfig.electionMillis(config.raftMultiplier()));
     return new RaftRpc(
         addresses,
         methods,

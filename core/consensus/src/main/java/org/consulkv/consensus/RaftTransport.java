@@ -227,7 +227,7 @@ final class RaftTransport implements RaftServerRpc {
 
   /// Ratis itself rejects the leader of an earlier term, and reports the current one to it.
   private void requireAcceptedLeader(long leaderTerm) throws IOException {
-    if (leaderTerm >= server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm()
+    if (leaderTerm >= server.getDivision(GroupLayout.GROUP).getInfo().getCurrentTerm()
         && !rpc.eligibility().follows(leaderTerm)) {
       throw new IOException("this server lost the end of its log, and waits for a new term");
     }

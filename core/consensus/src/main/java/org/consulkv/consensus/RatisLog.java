@@ -101,7 +101,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
             rpc.peerFilter(),
             replica::reached,
             timers,
-            Duration.ofMillis(RatisSettings.electionMillis(config.raftMultiplier())));
+            Duration.ofMillis(RatisLogConfig.electionMillis(config.raftMultiplier())));
     readIndex.registerMethods(rpc.methods());
     var clock = new SystemClock();
     this.earlyElection =

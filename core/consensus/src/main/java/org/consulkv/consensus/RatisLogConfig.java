@@ -74,10 +74,16 @@ public record RatisLogConfig(
     }
   }
 
+  /// Minimum election timeout; the maximum is twice as long. Writes succeed again about 1.3 times
+  /// this time after the leader was lost.
+  static int electionMillis(int raftMultiplier) {
+    return 400 + 100 * raftMultiplier;
+  }
+
   /// Returns the time after which an idle leader contacts a follower again. Ratis uses half of the
   /// minimum election timeout.
   public static Duration heartbeatInterval(int raftMultiplier) {
-    return Duration.ofMillis(RatisSettings.electionMillis(raftMultiplier) / 2);
+    return Duration.ofMillis(electionMillis(raftMultiplier) / 2);
   }
 
   /// Whether this server is the only voter of a new log.

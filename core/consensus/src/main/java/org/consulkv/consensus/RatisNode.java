@@ -1,13 +1,11 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -17,7 +15,6 @@ import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -41,10 +38,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 final class RatisNode<R> implements EarlyElection.Voter {
-  /// All clusters use the same group id; it names a directory below the data directory.
-  static final RaftGroupId GROUP =
-      RaftGroupId.valueOf(UUID.fromString("65f3688a-bb04-3c9a-8018-6e8b66ea2f1d"));
-
   private final RatisLogConfig config;
   private final RaftServer server;
   private final RatisStateMachine<R> machine;
@@ -80,13 +73,8 @@ final class RatisNode<R> implements EarlyElection.Voter {
     this.inFlight = machine.inFlight();
     this.lastContact = lastContact;
     this.metadata = machine.metadata();
-    this.division = server.getDivision(GROUP);
+    this.division = server.getDivision(GroupLayout.GROUP);
     this.requests = (RaftClientAsynchronousProtocol) division;
-  }
-
-  /// Directory of the Raft group below the configured directory.
-  static Path groupDirectory(Path directory) {
-    return directory.resolve(GROUP.getUuid().toString());
   }
 
   /// Starts a server as a follower.
@@ -98,7 +86,7 @@ final class RatisNode<R> implements EarlyElection.Voter {
       throws IOException {
     RaftGroup group =
         RaftGroup.valueOf(
-            GROUP, config.initialMembers().stream().map(RatisPeers::toRatis).toList());
+            GroupLayout.GROUP, config.initialMembers().stream().map(RatisPeers::toRatis).toList());
     RaftProperties properties = RatisSettings.of(config, soleVoter);
     RaftServer server =
         RaftServer.newBuilder()
@@ -145,7 +133,7 @@ final class RatisNode<R> implements EarlyElection.Voter {
         RaftClientRequest.newBuilder()
             .setClientId(inFlight.clientId())
             .setServerId(division.getId())
-            .setGroupId(GROUP)
+            .setGroupId(GroupLayout.GROUP)
             .setCallId(callId)
             .setMessage(Message.valueOf(entry))
             .setType(RaftClientRequest.writeRequestType())
@@ -246,13 +234,17 @@ final class RatisNode<R> implements EarlyElection.Voter {
             .build();
     return server.setConfigurationAsync(
         new SetConfigurationRequest(
-            inFlight.clientId(), division.getId(), GROUP, inFlight.nextCallId(), change));
+            inFlight.clientId(),
+            division.getId(),
+            GroupLayout.GROUP,
+            inFlight.nextCallId(),
+            change));
   }
 
   /// Followers that answered within the last election timeout: degraded ones last, and otherwise
   /// the most recent first.
   List<String> reachableFollowers() {
-    long limitMillis = RatisSettings.electionMillis(config.raftMultiplier());
+    long limitMillis = RatisLogConfig.electionMillis(config.raftMultiplier());
     return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
         .filter(follower -> follower.getLastRpcElapsedTimeMs() <= limitMillis)
         .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
@@ -292,7 +284,7 @@ final class RatisNode<R> implements EarlyElection.Voter {
         new TransferLeadershipRequest(
             inFlight.clientId(),
             division.getId(),
-            GROUP,
+            GroupLayout.GROUP,
             inFlight.nextCallId(),
             to == null ? null : RaftPeerId.valueOf(to),
             timeout.toMillis()));

@@ -19,12 +19,6 @@ final class RatisSettings {
   private static final int MIB = 1 << 20;
   private static final int CACHED_CLOSED_SEGMENTS = 2;
 
-  /// The log file grows in steps of this size, so that most writes do not change its length.
-  static final int PREALLOCATED_BYTES = 4 * MIB;
-
-  /// A snapshot is sent in parts of this size.
-  static final int SNAPSHOT_PART_BYTES = MIB;
-
   private static final TimeDuration NEVER = TimeDuration.valueOf(3650, TimeUnit.DAYS);
 
   private RatisSettings() {}
@@ -57,7 +51,7 @@ final class RatisSettings {
     int entryBytes = entryBytes(config.limits());
     Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytes));
     Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytes + 1024));
-    Log.setPreallocatedSize(properties, SizeInBytes.valueOf(PREALLOCATED_BYTES));
+    Log.setPreallocatedSize(properties, SizeInBytes.valueOf(LogSegment.PREALLOCATED_BYTES));
     // Only whole segments are purged, and open ones are cached: small segments limit disk and heap
     // usage.
     long segmentBytes = HeapShare.LOG_CACHE.bytes() / (CACHED_CLOSED_SEGMENTS + 1);
@@ -84,7 +78,7 @@ final class RatisSettings {
 
   private static void elections(
       RaftProperties properties, RatisLogConfig config, boolean soleVoter) {
-    int min = electionMillis(config.raftMultiplier());
+    int min = RatisLogConfig.electionMillis(config.raftMultiplier());
     Rpc.setTimeoutMin(properties, millis(min));
     Rpc.setTimeoutMax(properties, millis(2 * min));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, config.preVote());
@@ -99,12 +93,6 @@ final class RatisSettings {
     // By default, a server that was paused for a minute (SIGSTOP, a suspended machine) closes
     // itself.
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
-  }
-
-  /// Minimum election timeout; the maximum is twice as long. Writes succeed again about 1.3 times
-  /// this time after the leader was lost.
-  static int electionMillis(int raftMultiplier) {
-    return 400 + 100 * raftMultiplier;
   }
 
   /// Ratis uses one setting both for the pause of the process after which a leader steps down and
@@ -132,7 +120,7 @@ final class RatisSettings {
 
   private static void transport(RaftProperties properties) {
     RaftConfigKeys.Rpc.setType(properties, new RaftRpcType());
-    Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART_BYTES));
+    Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SnapshotFiles.PART_BYTES));
   }
 
   /// Limit of messages between servers: an entry is sent in one message.

@@ -2,7 +2,6 @@ package org.consulkv.consensus;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -97,10 +96,6 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.snapshotReceiver = new SnapshotReceiver(snapshots);
     this.retention = new LogRetention(replica.bytes());
     this.events = events;
-  }
-
-  static Path snapshotDirectory(Path group) {
-    return group.resolve("sm");
   }
 
   InFlightBatches<R> inFlight() {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe, but only one thread at a time may call [#write] and [#retain].
 final class SnapshotFiles {
+  /// A snapshot is sent in parts of this size.
+  static final int PART_BYTES = 1 << 20;
+
   private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
   private static final String SET_ASIDE_SUFFIX = ".damaged";
   private static final int MAGIC = 0x636b7631; // "ckv1"

@@ -58,7 +58,7 @@ final class SnapshotReceiver implements StateMachineStorage {
   private static final ScopedValue<Part> PART = ScopedValue.newInstance();
 
   private static final int PARTS_PER_SYNC =
-      DurableFiles.MAX_UNSYNCED_BYTES / RatisSettings.SNAPSHOT_PART_BYTES;
+      DurableFiles.MAX_UNSYNCED_BYTES / SnapshotFiles.PART_BYTES;
 
   private final SnapshotFiles snapshots;
   private final RaftMetadataBackup metadata;
@@ -104,7 +104,7 @@ final class SnapshotReceiver implements StateMachineStorage {
     }
     if (reply.getResult() == InstallSnapshotResult.SUCCESS
         && !request.getSnapshotChunk().getDone()
-        && server.getDivision(RatisNode.GROUP).getStateMachine().getStateMachineStorage()
+        && server.getDivision(GroupLayout.GROUP).getStateMachine().getStateMachineStorage()
             instanceof SnapshotReceiver receiver) {
       receiver.written(request.getSnapshotChunk());
     }
@@ -115,7 +115,7 @@ final class SnapshotReceiver implements StateMachineStorage {
   /// writes.
   private static InstallSnapshotRequestProto withOwnFileName(InstallSnapshotRequestProto request) {
     String name = SnapshotFiles.name(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
-    String path = RatisStateMachine.snapshotDirectory(Path.of("")).resolve(name).toString();
+    String path = GroupLayout.snapshotDirectory(Path.of("")).resolve(name).toString();
     InstallSnapshotRequestProto.Builder renamed = request.toBuilder();
     renamed
         .getSnapshotChunkBuilder()

@@ -62,7 +62,7 @@ final class StateTransfer {
     try (var in = new DataInputStream(rpc.exchange(leader, METHOD, request))) {
       TermIndex at = TermIndex.valueOf(in.readLong(), in.readLong());
       LogEntryProto members = LogEntryProto.parseDelimitedFrom(in);
-      Path file = RatisStateMachine.snapshotDirectory(group).resolve(SnapshotFiles.name(at));
+      Path file = GroupLayout.snapshotDirectory(group).resolve(SnapshotFiles.name(at));
       DurableFiles.write(file, in::transferTo);
       new SnapshotFiles.Snapshot(file, at).verify(DirectInput::open);
       new RaftMetadataBackup(group.resolve("current")).create(at.getTerm(), leader, members);

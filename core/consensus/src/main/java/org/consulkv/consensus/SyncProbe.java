@@ -35,7 +35,7 @@ final class SyncProbe implements AutoCloseable {
   record Result(long count, long millis, ServerCondition failure) {}
 
   SyncProbe(RatisLogConfig config, DiskSpaceGuard disk) {
-    this.group = RatisNode.groupDirectory(config.directory());
+    this.group = GroupLayout.groupDirectory(config.directory());
     this.disk = disk;
     this.commandBytes = config.limits().commandBytes();
   }

@@ -137,7 +137,7 @@ final class FaultyGroup implements AutoCloseable {
   /// be closing itself, and a snapshot may be in progress.
   private void takeFilesFromOldThreads(String id) {
     Path old = files(id);
-    Path lock = RatisNode.groupDirectory(old).resolve("in_use.lock");
+    Path lock = GroupLayout.groupDirectory(old).resolve("in_use.lock");
     Await.until(Duration.ofMinutes(2), () -> isFree(lock), () -> lock + " is held\n" + report());
     stops.merge(id, 1, Integer::sum);
     try {

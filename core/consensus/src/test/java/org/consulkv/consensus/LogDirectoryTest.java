@@ -35,7 +35,7 @@ class LogDirectoryTest {
     }
     server.close();
     files = new LogDirectory(server.config());
-    group = RatisNode.groupDirectory(server.config().directory());
+    group = GroupLayout.groupDirectory(server.config().directory());
     segment = server.segments().getLast();
     files.metadata().replaceMembers(LogRecovery.entry(MEMBERS, 0));
     assertThat(files.check().lossTerm()).isZero();

@@ -92,7 +92,7 @@ class LogRecoveryTest {
     Path log = survivor.config().directory();
     assertThat(LogRecovery.logDamage(log)).isEmpty();
     LogSegment segment =
-        new LogFiles(RatisNode.groupDirectory(log).resolve("current")).segments().getFirst();
+        new LogFiles(GroupLayout.groupDirectory(log).resolve("current")).segments().getFirst();
     byte[] bytes = Files.readAllBytes(segment.file());
     bytes[(int) segment.scan(segment.end()).intactBytes() - 1] ^= 1;
     Files.write(segment.file(), bytes);

@@ -232,7 +232,7 @@ class RaftFindingsTest {
   }
 
   private Path preventStoringTheTerm() throws IOException {
-    Path files = RatisNode.groupDirectory(server.config.directory());
+    Path files = GroupLayout.groupDirectory(server.config.directory());
     return Files.createDirectory(files.resolve("current/raft-meta.tmp"));
   }
 
@@ -270,7 +270,7 @@ class RaftFindingsTest {
     stepDown.setAccessible(true);
     var request =
         new TransferLeadershipRequest(
-            ClientId.randomId(), division.getId(), RatisNode.GROUP, 0, null, TIMEOUT.toMillis());
+            ClientId.randomId(), division.getId(), GroupLayout.GROUP, 0, null, TIMEOUT.toMillis());
     CompletableFuture<?> steppedDown;
 
     synchronized (division) { // Ratis needs it to act on either reason

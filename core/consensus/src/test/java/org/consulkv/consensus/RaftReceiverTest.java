@@ -304,7 +304,7 @@ class RaftReceiverTest {
     head.setRequestorId(ByteString.copyFromUtf8(sender))
         .setReplyId(ByteString.copyFromUtf8("n0"))
         .getRaftGroupIdBuilder()
-        .setId(RatisNode.GROUP.toByteString());
+        .setId(GroupLayout.GROUP.toByteString());
     return head.build();
   }
 

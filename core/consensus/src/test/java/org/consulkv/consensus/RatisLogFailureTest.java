@@ -34,7 +34,7 @@ class RatisLogFailureTest {
     try (RaftRpc rpc =
         RaftRpc.open(config, _ -> Optional.empty(), new RpcMethods(), RaftPeerFilter.NONE)) {
       var snapshots =
-          new SnapshotFiles(RatisStateMachine.snapshotDirectory(RatisNode.groupDirectory(files)));
+          new SnapshotFiles(GroupLayout.snapshotDirectory(GroupLayout.groupDirectory(files)));
       var replica =
           new Replica<>(
               stateMachine,

@@ -77,7 +77,7 @@ class RatisNodeTermTest {
   }
 
   static SnapshotFiles snapshots(Path files) {
-    return new SnapshotFiles(RatisStateMachine.snapshotDirectory(RatisNode.groupDirectory(files)));
+    return new SnapshotFiles(GroupLayout.snapshotDirectory(GroupLayout.groupDirectory(files)));
   }
 
   static class IgnoredEvents implements RatisStateMachine.Events {

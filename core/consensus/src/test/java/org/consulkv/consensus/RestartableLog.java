@@ -114,11 +114,11 @@ final class RestartableLog implements AutoCloseable {
 
   /// The `current` directory of the Raft group, which contains the log files.
   Path current() {
-    return RatisNode.groupDirectory(config.directory()).resolve("current");
+    return GroupLayout.groupDirectory(config.directory()).resolve("current");
   }
 
   Path snapshots() {
-    return RatisStateMachine.snapshotDirectory(RatisNode.groupDirectory(config.directory()));
+    return GroupLayout.snapshotDirectory(GroupLayout.groupDirectory(config.directory()));
   }
 
   List<Path> segments() throws IOException {

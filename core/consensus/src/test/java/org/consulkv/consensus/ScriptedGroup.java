@@ -268,7 +268,7 @@ final class ScriptedGroup implements AutoCloseable {
       head.setRequestorId(ByteString.copyFromUtf8("n2"))
           .setReplyId(ByteString.copyFromUtf8(config.id()))
           .getRaftGroupIdBuilder()
-          .setId(RatisNode.GROUP.toByteString());
+          .setId(GroupLayout.GROUP.toByteString());
       return head.build();
     }
 

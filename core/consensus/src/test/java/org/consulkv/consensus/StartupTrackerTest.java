@@ -26,7 +26,7 @@ class StartupTrackerTest {
   }
 
   private static Path group(RestartableLog server) {
-    return RatisNode.groupDirectory(server.config().directory());
+    return GroupLayout.groupDirectory(server.config().directory());
   }
 
   @Test
