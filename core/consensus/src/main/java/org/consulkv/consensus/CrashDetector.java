@@ -42,15 +42,14 @@ final class CrashDetector implements AutoCloseable {
   private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(1), MAX_PAUSE);
 
   private final String self;
-  private final ReadIndex.PeerCalls peers;
+  private final PeerCalls peers;
   private final Clock clock;
   private final Timers timers;
   private final Runnable listener;
   private final Map<String, Watch> watches = new ConcurrentHashMap<>();
 
   /// @param listener called when a crash is noticed, and again while it lasts; must not block
-  CrashDetector(
-      String self, ReadIndex.PeerCalls peers, Clock clock, Timers timers, Runnable listener) {
+  CrashDetector(String self, PeerCalls peers, Clock clock, Timers timers, Runnable listener) {
     this.self = self;
     this.peers = peers;
     this.clock = clock;

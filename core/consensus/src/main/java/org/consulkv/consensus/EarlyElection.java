@@ -62,7 +62,7 @@ final class EarlyElection implements AutoCloseable {
   static final Duration BACKING = Duration.ofMillis(200);
 
   private final Supplier<? extends @Nullable Voter> state;
-  private final ReadIndex.PeerCalls peers;
+  private final PeerCalls peers;
   private final Predicate<String> hasCrashed;
   private final Eligibility eligibility;
   private final Clock clock;
@@ -109,7 +109,7 @@ final class EarlyElection implements AutoCloseable {
   /// @param state returns null while this server may not vote
   EarlyElection(
       Supplier<? extends @Nullable Voter> state,
-      ReadIndex.PeerCalls peers,
+      PeerCalls peers,
       Predicate<String> hasCrashed,
       Eligibility eligibility,
       Clock clock,
@@ -128,7 +128,7 @@ final class EarlyElection implements AutoCloseable {
         METHOD,
         request ->
             CompletableFuture.completedFuture(
-                PeerReports.decode(request, in -> answer(in.readUTF(), Candidacy.readFrom(in)))));
+                PeerMessages.decode(request, in -> answer(in.readUTF(), Candidacy.readFrom(in)))));
   }
 
   /// Checks whether the leader is among the crashed servers.
@@ -211,7 +211,7 @@ final class EarlyElection implements AutoCloseable {
 
   private CompletableFuture<Optional<LogCompleteness>> ask(String voter, Candidacy own) {
     Bytes request =
-        PeerReports.encode(out -> {
+        PeerMessages.encode(out -> {
           out.writeUTF(voter); // another server may have its address now
           own.writeTo(out);
         });
@@ -221,7 +221,7 @@ final class EarlyElection implements AutoCloseable {
             Optional.of(answer)
                 .filter(vote -> !vote.isEmpty())
                 .map(vote ->
-                    PeerReports.decode(
+                    PeerMessages.decode(
                         vote, in -> new LogCompleteness(in.readLong(), in.readLong()))));
   }
 
@@ -242,7 +242,7 @@ final class EarlyElection implements AutoCloseable {
       return Bytes.EMPTY;
     }
     LogCompleteness vote = eligibility.completeness(last.getTerm());
-    return PeerReports.encode(out -> {
+    return PeerMessages.encode(out -> {
       out.writeLong(vote.lossTerm());
       out.writeLong(vote.completeTerm());
     });

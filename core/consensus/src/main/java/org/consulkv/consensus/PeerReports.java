@@ -1,11 +1,5 @@
 package org.consulkv.consensus;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -13,10 +7,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the other servers for their [HealthReport], and answers them. The calls bypass Ratis, whose
@@ -37,7 +33,10 @@ final class PeerReports {
 
   private static final Duration FORGET_AFTER = Duration.ofSeconds(30);
 
-  private final RaftRpc rpc;
+  private final RpcMethods methods;
+  private final PeerCalls peers;
+  private final RaftPeerFilter filter;
+  private final Predicate<String> hasAddress;
   private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
   private volatile String self = "";
   private volatile boolean quiet;
@@ -56,8 +55,13 @@ final class PeerReports {
     volatile @Nullable HealthReport report;
   }
 
-  PeerReports(RaftRpc rpc) {
-    this.rpc = rpc;
+  /// @param hasAddress whether the server with this id can be called
+  PeerReports(
+      RpcMethods methods, PeerCalls peers, RaftPeerFilter filter, Predicate<String> hasAddress) {
+    this.methods = methods;
+    this.peers = peers;
+    this.filter = filter;
+    this.hasAddress = hasAddress;
   }
 
   /// Starts to answer other servers.
@@ -66,27 +70,25 @@ final class PeerReports {
   void serve(String id, Supplier<HealthReport> own, Runnable onAlert) {
     alert = onAlert;
     self = id;
-    rpc.methods()
-        .on(
-            METHOD,
-            request ->
-                AsyncErrors.attempt(() -> CompletableFuture.completedFuture(answer(request, own))));
+    methods.on(
+        METHOD,
+        request ->
+            AsyncErrors.attempt(() -> CompletableFuture.completedFuture(answer(request, own))));
   }
 
   private Bytes answer(Bytes request, Supplier<HealthReport> own) {
-    return decode(
+    return PeerMessages.decode(
         request,
         in -> {
           boolean meant = in.readUTF().equals(self);
           Bytes cluster = Bytes.utf8(in.readUTF());
-          RaftPeerFilter filter = rpc.peerFilter();
           if (!meant || !(cluster.equals(filter.identity()) || filter.accepts(cluster))) {
             throw new RpcException(
                 RpcException.Reason.REFUSED,
                 "this server has another id or belongs to another cluster");
           }
           called(in.readUTF(), in.readBoolean());
-          return encode(own.get()::writeTo);
+          return PeerMessages.encode(own.get()::writeTo);
         });
   }
 
@@ -105,7 +107,7 @@ final class PeerReports {
 
   /// Includes a server in the next polls.
   void watch(String id) {
-    if (contacts.containsKey(id) || (!id.equals(self) && rpc.addressOf(id).isPresent())) {
+    if (contacts.containsKey(id) || (!id.equals(self) && hasAddress.test(id))) {
       contacts.computeIfAbsent(id, _ -> new Contact()).watchedNanos = System.nanoTime();
     }
   }
@@ -149,14 +151,15 @@ final class PeerReports {
 
   CompletableFuture<HealthReport> ask(String id) {
     Bytes request =
-        encode(out -> {
+        PeerMessages.encode(out -> {
           out.writeUTF(id);
-          out.writeUTF(rpc.peerFilter().identity().toUtf8());
+          out.writeUTF(filter.identity().toUtf8());
           out.writeUTF(self);
           out.writeBoolean(quiet);
         });
-    return rpc.call(id, METHOD, request, MAX_AGE)
-        .thenApply(answer -> decode(answer, HealthReport::readFrom));
+    return peers
+        .call(id, METHOD, request, MAX_AGE)
+        .thenApply(answer -> PeerMessages.decode(answer, HealthReport::readFrom));
   }
 
   /// The recent report of a server; null if it has none.
@@ -182,31 +185,5 @@ final class PeerReports {
     return all().entrySet().stream()
         .filter(peer -> peer.getValue().leads())
         .max(Comparator.comparingLong(peer -> peer.getValue().term()));
-  }
-
-  interface Encoder {
-    void writeTo(DataOutputStream out) throws IOException;
-  }
-
-  interface Decoder<T> {
-    T readFrom(DataInputStream in) throws IOException;
-  }
-
-  static Bytes encode(Encoder encoder) {
-    var bytes = new ByteArrayOutputStream();
-    try {
-      encoder.writeTo(new DataOutputStream(bytes));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot encode a Raft message", e);
-    }
-    return Bytes.owning(bytes.toByteArray());
-  }
-
-  static <T> T decode(Bytes bytes, Decoder<T> decoder) {
-    try {
-      return decoder.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.shared())));
-    } catch (IOException e) {
-      throw new RpcException(RpcException.Reason.LOST, "malformed Raft message", e);
-    }
   }
 }

@@ -37,7 +37,7 @@ final class RaftRpc implements AutoCloseable {
 
   private final LastContact lastContact = new LastContact();
   private final Eligibility eligibility = new Eligibility();
-  private final PeerReports reports = new PeerReports(this);
+  private final PeerReports reports;
 
   /// Addresses from the configuration in the log, used for servers that the address book does not
   /// know; they may be outdated.
@@ -57,6 +57,8 @@ final class RaftRpc implements AutoCloseable {
     this.connections = connections;
     this.peerFilter = peerFilter;
     this.observer = observer;
+    this.reports =
+        new PeerReports(methods, this::call, peerFilter, id -> addressOf(id).isPresent());
   }
 
   /// Binds the port and starts to listen.
@@ -88,7 +90,6 @@ final class RaftRpc implements AutoCloseable {
   }
 
   /// The methods that other agents can call on this server.
-
   RpcMethods methods() {
     return methods;
   }

@@ -45,11 +45,6 @@ final class ReadIndex {
   private final RequestCoalescer<ReadPoint> confirmed;
   private final RequestCoalescer<ReadPoint> fetched;
 
-  /// Sends a request to another server, given its id.
-  interface PeerCalls {
-    CompletableFuture<Bytes> call(String id, String method, Bytes request, Duration timeout);
-  }
-
   /// @param index the entry that reads must wait for
   /// @param applied completes when this server has applied it
   /// @param usable the result of [ReadIndex#tryBarrier]

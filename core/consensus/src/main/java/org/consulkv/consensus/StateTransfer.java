@@ -55,7 +55,7 @@ final class StateTransfer {
   static TermIndex fetch(RaftRpc rpc, String self, String leader, String ticket, Path group)
       throws IOException {
     Bytes request =
-        PeerReports.encode(out -> {
+        PeerMessages.encode(out -> {
           out.writeUTF(self);
           out.writeUTF(ticket);
         });

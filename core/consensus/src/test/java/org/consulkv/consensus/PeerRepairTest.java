@@ -167,7 +167,7 @@ class PeerRepairTest {
   void sendsTheStateToNobodyWithoutTheTicket() {
     Await.until(() -> leader.log().health().peers().containsKey(a.config().id()));
     Bytes request =
-        PeerReports.encode(out -> {
+        PeerMessages.encode(out -> {
           out.writeUTF(a.config().id());
           out.writeUTF("");
         });
