@@ -10,14 +10,14 @@ import org.consulkv.ports.ServerCondition;
 ///
 /// @param voters their ids, which may include that server
 /// @param reports of the other servers that answer, by id
-record Electorate(List<String> voters, Map<String, HealthReport> reports) {
+record Electorate(List<String> voters, Map<String, PeerHealth> reports) {
   /// Whether the other voters with this property are a majority of all voters.
-  boolean hasMajority(Predicate<HealthReport> property) {
+  boolean hasMajority(Predicate<PeerHealth> property) {
     return 2 * others(property).size() > voters.size();
   }
 
   /// The other voters with this property, the fastest disk first.
-  List<String> others(Predicate<HealthReport> property) {
+  List<String> others(Predicate<PeerHealth> property) {
     return reports.entrySet().stream()
         .filter(peer -> voters.contains(peer.getKey()) && property.test(peer.getValue()))
         .sorted(Comparator.comparingLong(peer -> peer.getValue().delays().diskMillis()))
@@ -26,7 +26,7 @@ record Electorate(List<String> voters, Map<String, HealthReport> reports) {
   }
 
   /// The voters besides `self` that do not answer, or lack this property.
-  List<String> without(String self, Predicate<HealthReport> property) {
+  List<String> without(String self, Predicate<PeerHealth> property) {
     List<String> present = others(property);
     return voters.stream()
         .filter(id -> !id.equals(self) && !present.contains(id))
@@ -35,7 +35,7 @@ record Electorate(List<String> voters, Map<String, HealthReport> reports) {
   }
 
   /// Whether a server could lead. One that rewrites its files works as usual meanwhile.
-  static boolean isFit(HealthReport report) {
+  static boolean isFit(PeerHealth report) {
     return report.condition().isHealthy()
         || report.condition().cause() == ServerCondition.Cause.REWRITING_FILES;
   }

@@ -81,8 +81,8 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
   private boolean alerted;
   private volatile boolean replaceable;
   private volatile boolean measured;
-  private volatile HealthReport report =
-      new HealthReport(ServerCondition.HEALTHY, DelayMeter.NONE, 0, false, List.of(), true, 0, "");
+  private volatile PeerHealth report =
+      new PeerHealth(ServerCondition.HEALTHY, DelayMeter.NONE, 0, false, List.of(), true, 0, "");
 
   /// @param notifier runs its tasks one after the other
   HealthMonitor(
@@ -171,7 +171,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     task.close();
   }
 
-  private HealthReport answer() {
+  private PeerHealth answer() {
     if (!task.isStarted() || !measured) {
       throw new RpcException(RpcException.Reason.UNREACHABLE, "the log is not open");
     }
@@ -201,7 +201,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     long lossTerm = node == null ? 0 : eligibility.unrecoveredLossTerm(status.lastLogTerm());
     ServerCondition condition = combine(degradation, lossTerm);
     publish(
-        new HealthReport(
+        new PeerHealth(
             leaderlessMillis < AWAIT_MILLIS ? condition : withAwaited(condition, electorate),
             reading.delays(),
             status.term(),
@@ -239,7 +239,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     return quiet && status.commitIndex() == probedIndex;
   }
 
-  private static boolean isQuiet(HealthReport server) {
+  private static boolean isQuiet(PeerHealth server) {
     return server.condition().isHealthy()
         && server.staleTerm() == 0
         && server.delays().diskMillis() < DegradationDetector.SLOW_SYNC_MILLIS
@@ -310,7 +310,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
         electorate.without(self, peer -> peer.condition().hasValidState()));
   }
 
-  private void publish(HealthReport next) {
+  private void publish(PeerHealth next) {
     boolean changed = !next.condition().equals(report.condition());
     report = next;
     measured = true;

@@ -114,13 +114,13 @@ final class PeerRepair {
     return condition;
   }
 
-  /// See [HealthReport#staleTerm].
+  /// See [PeerHealth#staleTerm].
   long staleTerm() {
     return staleTerm;
   }
 
   /// Returns the hash of the secret with which this server requests the state; empty outside a
-  /// repair. The leader reads it from this server's [HealthReport] to authenticate the request.
+  /// repair. The leader reads it from this server's [PeerHealth] to authenticate the request.
   String ticketHash() {
     return ticketHash;
   }
@@ -176,7 +176,7 @@ final class PeerRepair {
       return waitBecause(refusal.get(), List.of());
     }
     staleTerm = ownTerm.orElse(0);
-    Map.Entry<String, HealthReport> leader = rpc.reports().leader().orElse(null);
+    Map.Entry<String, PeerHealth> leader = rpc.reports().leader().orElse(null);
     if (leader == null) {
       // The reports of the others need a moment to arrive.
       boolean justStarted = System.nanoTime() - startedNanos < FIRST_REPORTS.toNanos();
@@ -191,7 +191,7 @@ final class PeerRepair {
       if (!silent.isEmpty()) {
         return waitBecause("the repair needs the terms of all voters", silent);
       }
-      ownTerm = electorate.reports().values().stream().mapToLong(HealthReport::term).max();
+      ownTerm = electorate.reports().values().stream().mapToLong(PeerHealth::term).max();
       return Optional.empty();
     }
     return leader.getValue().term() > staleTerm ? Optional.of(leader.getKey()) : Optional.empty();

@@ -15,7 +15,7 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the other servers for their [HealthReport], and answers them. The calls bypass Ratis, whose
+/// Asks the other servers for their [PeerHealth], and answers them. The calls bypass Ratis, whose
 /// threads wait for the disk. Only answers count, since they come from a server's known address.
 ///
 /// Threading: thread-safe.
@@ -52,7 +52,7 @@ final class PeerReports {
     /// Whether its last call said that it has nothing to report.
     volatile boolean quiet;
 
-    volatile @Nullable HealthReport report;
+    volatile @Nullable PeerHealth report;
   }
 
   /// @param hasAddress whether the server with this id can be called
@@ -67,7 +67,7 @@ final class PeerReports {
   /// Starts to answer other servers.
   ///
   /// @param onAlert called when another server is no longer quiet; must not block
-  void serve(String id, Supplier<HealthReport> own, Runnable onAlert) {
+  void serve(String id, Supplier<PeerHealth> own, Runnable onAlert) {
     alert = onAlert;
     self = id;
     methods.on(
@@ -76,7 +76,7 @@ final class PeerReports {
             AsyncErrors.attempt(() -> CompletableFuture.completedFuture(answer(request, own))));
   }
 
-  private Bytes answer(Bytes request, Supplier<HealthReport> own) {
+  private Bytes answer(Bytes request, Supplier<PeerHealth> own) {
     return PeerMessages.decode(
         request,
         in -> {
@@ -149,7 +149,7 @@ final class PeerReports {
     });
   }
 
-  CompletableFuture<HealthReport> ask(String id) {
+  CompletableFuture<PeerHealth> ask(String id) {
     Bytes request =
         PeerMessages.encode(out -> {
           out.writeUTF(id);
@@ -159,20 +159,20 @@ final class PeerReports {
         });
     return peers
         .call(id, METHOD, request, MAX_AGE)
-        .thenApply(answer -> PeerMessages.decode(answer, HealthReport::readFrom));
+        .thenApply(answer -> PeerMessages.decode(answer, PeerHealth::readFrom));
   }
 
   /// The recent report of a server; null if it has none.
-  @Nullable HealthReport of(String id) {
+  @Nullable PeerHealth of(String id) {
     Contact contact = contacts.get(id);
     return contact == null || System.nanoTime() - contact.expiresNanos > 0 ? null : contact.report;
   }
 
   /// The recent reports, by node id.
-  Map<String, HealthReport> all() {
-    Map<String, HealthReport> recent = new TreeMap<>();
+  Map<String, PeerHealth> all() {
+    Map<String, PeerHealth> recent = new TreeMap<>();
     for (String id : contacts.keySet()) {
-      HealthReport report = of(id);
+      PeerHealth report = of(id);
       if (report != null) {
         recent.put(id, report);
       }
@@ -181,7 +181,7 @@ final class PeerReports {
   }
 
   /// The other server that claims to lead in the latest term.
-  Optional<Map.Entry<String, HealthReport>> leader() {
+  Optional<Map.Entry<String, PeerHealth>> leader() {
     return all().entrySet().stream()
         .filter(peer -> peer.getValue().leads())
         .max(Comparator.comparingLong(peer -> peer.getValue().term()));

@@ -160,7 +160,7 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
 
   private void readReport() {
     String id = getFollowerId().toString();
-    HealthReport report = transport.reports().of(id);
+    PeerHealth report = transport.reports().of(id);
     acceptsEntries = report == null || report.acceptsEntries();
     if (report == null) {
       transport.reports().watch(id); // it may not be a member yet

@@ -254,7 +254,7 @@ final class RatisNode<R> implements EarlyElection.Voter {
   }
 
   boolean isDegraded(String other) {
-    HealthReport report = transport().reports().of(other);
+    PeerHealth report = transport().reports().of(other);
     return report != null && !report.condition().isHealthy();
   }
 

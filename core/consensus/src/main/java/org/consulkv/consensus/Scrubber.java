@@ -149,7 +149,7 @@ final class Scrubber implements AutoCloseable {
   }
 
   /// Returns the term that must end before a damaged open segment can be deleted, or 0. Ratis
-  /// purges only closed segments, and a new term closes the open one. See [HealthReport#staleTerm].
+  /// purges only closed segments, and a new term closes the open one. See [PeerHealth#staleTerm].
   long staleTerm() {
     return staleTerm;
   }

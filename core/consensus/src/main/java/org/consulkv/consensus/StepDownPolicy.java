@@ -28,7 +28,7 @@ import org.consulkv.ports.loop.Backoff;
 ///   minutes without a handover.
 ///
 /// A ready leader also hands over, degraded or not, if any server including itself reports a
-/// [HealthReport#staleTerm] of at least the current term. Only the minimum pause applies, and no
+/// [PeerHealth#staleTerm] of at least the current term. Only the minimum pause applies, and no
 /// better majority is required, because that server cannot recover within this term.
 ///
 /// The policy cannot violate Raft's safety, since a leader may step down at any time. It keeps the
@@ -72,12 +72,12 @@ final class StepDownPolicy {
   /// @param leads whether this server has the role of the leader, ready or not
   /// @param symptom the fault that the latest measurement of this server shows
   Optional<Handover> step(
-      long stepMillis, boolean leads, Cause symptom, HealthReport own, Electorate electorate) {
+      long stepMillis, boolean leads, Cause symptom, PeerHealth own, Electorate electorate) {
     sinceLastMillis += stepMillis;
     if (sinceLastMillis >= RESET_MILLIS) {
       slowHandovers = 0;
     }
-    Predicate<HealthReport> better =
+    Predicate<PeerHealth> better =
         peer -> Electorate.isFit(peer) && peer.delays().isClearlyBelow(own.delays(), symptom);
     boolean inferior = leads && symptom != Cause.NONE && electorate.hasMajority(better);
     inferiorMillis = inferior ? inferiorMillis + Math.min(stepMillis, MAX_STEP_MILLIS) : 0;

@@ -22,7 +22,7 @@ class StepDownPolicyTest {
 
   private final DegradationDetector detector = new DegradationDetector();
   private final StepDownPolicy succession = new StepDownPolicy();
-  private final Map<String, HealthReport> others =
+  private final Map<String, PeerHealth> others =
       new HashMap<>(Map.of("b", report(FAST), "c", report(FAST)));
   private final List<Long> handovers = new ArrayList<>();
   private ServerCondition condition = ServerCondition.HEALTHY;
@@ -131,7 +131,7 @@ class StepDownPolicyTest {
     }
   }
 
-  private static HealthReport report(DelayMeter delays) {
-    return new HealthReport(ServerCondition.HEALTHY, delays, 1, false, VOTERS, true, 0, "");
+  private static PeerHealth report(DelayMeter delays) {
+    return new PeerHealth(ServerCondition.HEALTHY, delays, 1, false, VOTERS, true, 0, "");
   }
 }

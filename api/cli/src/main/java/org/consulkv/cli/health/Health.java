@@ -94,7 +94,7 @@ public final class Health extends ClientCommand {
       }
       return ExitCode.FAILED;
     }
-    HealthReport report = report(result, service);
+    CheckListing report = report(result, service);
     terminal.print(
         isJson()
             ? JsonWriter.indented(report.shown(), "    ")
@@ -104,7 +104,7 @@ public final class Health extends ClientCommand {
   }
 
   /// Only something that fails can be below a threshold, and only something critical held back.
-  private static List<String> notices(HealthReport report, Client client, String service) {
+  private static List<String> notices(CheckListing report, Client client, String service) {
     List<String> lines = new ArrayList<>();
     if (report.worst() != Severity.PASSING) {
       lines.addAll(BelowThreshold.read(client, service));
@@ -179,12 +179,12 @@ public final class Health extends ClientCommand {
     return format.isJson();
   }
 
-  private HealthReport report(Result result, String service) {
+  private CheckListing report(Result result, String service) {
     List<JsonObject> checks =
         service.isEmpty()
             ? result.elements()
             : result.elements().stream().flatMap(it -> it.objects("Checks").stream()).toList();
-    return new HealthReport(checks, result.omitted(), result.keys(), all.isOn(), clock.get());
+    return new CheckListing(checks, result.omitted(), result.keys(), all.isOn(), clock.get());
   }
 
   /// Runs until it is interrupted.
@@ -193,7 +193,7 @@ public final class Health extends ClientCommand {
     List<String> printedNotices = List.of();
     try {
       for (Result result = first; ; result = next(result, client, service, terminal)) {
-        HealthReport report = report(result, service);
+        CheckListing report = report(result, service);
         String json = JsonWriter.compact(report.shown());
         String content = result.isEmpty() + json + (isJson() ? "" : report.summary());
         List<String> notices = notices(report, client, service);

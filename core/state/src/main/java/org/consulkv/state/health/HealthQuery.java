@@ -8,9 +8,9 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
-import org.consulkv.state.health.HealthReport.CheckReport;
 import org.consulkv.state.health.KeyHealth.CheckState;
 import org.consulkv.state.health.KeyHealth.Role;
+import org.consulkv.state.health.KeyHealthReport.CheckReport;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
@@ -58,7 +58,7 @@ public final class HealthQuery {
   }
 
   /// Empty for a key without checks.
-  public Optional<HealthReport> report(Key key) {
+  public Optional<KeyHealthReport> report(Key key) {
     return binding(key).map(this::report);
   }
 
@@ -93,7 +93,7 @@ public final class HealthQuery {
     return bound;
   }
 
-  private HealthReport report(BoundKey bound) {
+  private KeyHealthReport report(BoundKey bound) {
     if (!readOutputs && prefix != null) {
       var _ = view.prefix(BindingTables.OUTPUT_ID, prefix.encoded(), watches);
     }
@@ -109,7 +109,7 @@ public final class HealthQuery {
                         ? missing(bound.binding(), check)
                         : catalogChecks.computeIfAbsent(check, this::catalogCheck))
             .toList();
-    return HealthReport.of(health, checks);
+    return KeyHealthReport.of(health, checks);
   }
 
   private CheckReport ownCheck(Key key, OwnCheck own, CheckState state) {

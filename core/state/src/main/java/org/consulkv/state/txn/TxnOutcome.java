@@ -7,7 +7,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.health.HealthQuery;
-import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.KeyHealthReport;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
@@ -57,7 +57,7 @@ public sealed interface TxnOutcome extends Outcome {
   /// An entry; without its value after a write.
   ///
   /// @param health null unless details were requested and the key has checks
-  record KvResult(KvEntry entry, KvDetails details, @Nullable HealthReport health)
+  record KvResult(KvEntry entry, KvDetails details, @Nullable KeyHealthReport health)
       implements Result {
     public KvResult(KvEntry entry) {
       this(entry, KvDetails.NONE, null);

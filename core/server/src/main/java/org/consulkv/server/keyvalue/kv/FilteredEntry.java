@@ -14,8 +14,8 @@ import org.consulkv.server.format.filter.Selectors;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.json.JsonTypes;
-import org.consulkv.state.health.HealthReport;
-import org.consulkv.state.health.HealthReport.CheckReport;
+import org.consulkv.state.health.KeyHealthReport;
+import org.consulkv.state.health.KeyHealthReport.CheckReport;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +79,7 @@ public final class FilteredEntry {
 
   private List<CheckReport> checks() {
     if (checks == null) {
-      checks = health.brief(entry.key()).orElse(HealthReport.UNCHECKED).checks();
+      checks = health.brief(entry.key()).orElse(KeyHealthReport.UNCHECKED).checks();
     }
     return checks;
   }

@@ -26,7 +26,7 @@ import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.KeyHealthReport;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryQueries.Version;
 import org.consulkv.state.kv.Key;
@@ -238,7 +238,7 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
             last.index(), Instant.ofEpochMilli(last.timeMillis()), last.author(), last.message());
   }
 
-  private static String cause(HealthReport report) {
+  private static String cause(KeyHealthReport report) {
     return report.checks().stream()
         .filter(check -> check.state().status().equals(report.status()))
         .map(check -> check.output().strip())

@@ -7,8 +7,8 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
-import org.consulkv.state.health.HealthReport;
-import org.consulkv.state.health.HealthReport.CheckReport;
+import org.consulkv.state.health.KeyHealthReport;
+import org.consulkv.state.health.KeyHealthReport.CheckReport;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ public enum HealthVisibility {
   }
 
   /// Removes what the caller may not see.
-  public HealthReport restrict(Authorizer caller, HealthReport report) {
+  public KeyHealthReport restrict(Authorizer caller, KeyHealthReport report) {
     List<CheckReport> shown = new ArrayList<>();
     boolean filtered = false;
     for (CheckReport check : report.checks()) {
@@ -55,7 +55,7 @@ public enum HealthVisibility {
         shown.add(allowed && this == FULL ? check : check.withoutDefinition());
       }
     }
-    return new HealthReport(
+    return new KeyHealthReport(
         report.status(), report.sinceMillis(), report.deleteAfter(), shown, filtered);
   }
 

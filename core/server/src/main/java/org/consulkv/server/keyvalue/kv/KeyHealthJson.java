@@ -12,10 +12,10 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.server.discovery.catalog.StatusHistoryJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.StatusHistory.StatusChange;
-import org.consulkv.state.health.HealthReport;
-import org.consulkv.state.health.HealthReport.CheckReport;
 import org.consulkv.state.health.KeyHealth.CheckState;
 import org.consulkv.state.health.KeyHealth.Role;
+import org.consulkv.state.health.KeyHealthReport;
+import org.consulkv.state.health.KeyHealthReport.CheckReport;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class KeyHealthJson {
   private static final int OBJECT_BYTES = 192;
 
   /// An element of `GET /v1/kv-health`.
-  public record KeyReport(Key key, HealthReport health) {}
+  public record KeyReport(Key key, KeyHealthReport health) {}
 
   public static final JsonMapping<CheckReport> CHECK =
       JsonMapping.of(CheckReport.class)
@@ -46,8 +46,8 @@ public final class KeyHealthJson {
   static final JsonMapping<CheckReport> BRIEF_CHECK = CHECK.without("Definition", "Changes");
 
   /// The field `Health` of an entry.
-  public static final JsonMapping<HealthReport> BRIEF =
-      JsonMapping.of(HealthReport.class)
+  public static final JsonMapping<KeyHealthReport> BRIEF =
+      JsonMapping.of(KeyHealthReport.class)
           .field("Status")
           .computed("Since", TIME, it -> StatusHistoryJson.time(it.sinceMillis()), OMIT_NULL)
           .field("DeleteAfter", OMIT_EMPTY)
@@ -71,7 +71,7 @@ public final class KeyHealthJson {
   }
 
   /// Estimates the length of [#BRIEF]; 0 for null.
-  public static long briefBytes(@Nullable HealthReport health) {
+  public static long briefBytes(@Nullable KeyHealthReport health) {
     if (health == null) {
       return 0;
     }

@@ -26,10 +26,10 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.health.HealthReport;
-import org.consulkv.state.health.HealthReport.CheckReport;
 import org.consulkv.state.health.KeyHealth;
 import org.consulkv.state.health.KeyHealthReader;
+import org.consulkv.state.health.KeyHealthReport;
+import org.consulkv.state.health.KeyHealthReport.CheckReport;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.Key;
@@ -130,7 +130,7 @@ public record KeyHealthSummary(Key after, boolean namesPassing, int pageKeys)
     return Math.max(KeyHealthReader.index(state), state.lastIndex(CatalogTables.CHECKS));
   }
 
-  private static Row row(Key key, HealthReport report) {
+  private static Row row(Key key, KeyHealthReport report) {
     Optional<CheckReport> cause =
         report.checks().stream()
             .filter(it -> it.state().status().equals(report.status()))

@@ -10,7 +10,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.json.JsonTypes;
-import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.KeyHealthReport;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
@@ -50,7 +50,7 @@ public final class KvJson {
 
   /// Writes one entry with those details that it has.
   public static void entry(
-      JsonGenerator json, KvEntry entry, KvDetails details, @Nullable HealthReport health)
+      JsonGenerator json, KvEntry entry, KvDetails details, @Nullable KeyHealthReport health)
       throws IOException {
     json.writeStartObject();
     fields(json, entry);

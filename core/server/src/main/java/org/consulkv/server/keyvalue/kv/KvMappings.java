@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.format.json.JsonMapping;
-import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.KeyHealthReport;
 import org.consulkv.state.history.HistoryQueries.KeyVersion;
 import org.consulkv.state.history.HistoryQueries.Version;
 import org.consulkv.state.kv.KvDetails;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// a test compares the two.
 public final class KvMappings {
   /// An entry with the details that a caller asked for.
-  public record Detailed(KvEntry entry, KvDetails details, @Nullable HealthReport health) {}
+  public record Detailed(KvEntry entry, KvDetails details, @Nullable KeyHealthReport health) {}
 
   private static final JsonMapping<KvEntry> ENTRY =
       JsonMapping.of(KvEntry.class)

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.KeyHealthReport;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
@@ -30,13 +30,13 @@ public sealed interface KvPage {
   record Entries(
       List<KvEntry> entries,
       Map<Key, KvDetails> details,
-      Map<Key, HealthReport> health,
+      Map<Key, KeyHealthReport> health,
       @Nullable ListCursor next)
       implements KvPage {
     static Entries withDetails(
         List<KvEntry> entries, Snapshot snapshot, VisibleHealth checks, @Nullable ListCursor next) {
       Map<Key, KvDetails> details = new HashMap<>();
-      Map<Key, HealthReport> health = new HashMap<>();
+      Map<Key, KeyHealthReport> health = new HashMap<>();
       for (KvEntry entry : entries) {
         KvDetails found = KvQueries.details(snapshot, entry.key());
         if (!found.equals(KvDetails.NONE)) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.health.HealthQuery;
-import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.health.KeyHealth;
+import org.consulkv.state.health.KeyHealthReport;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -75,19 +75,19 @@ final class VisibleHealth {
   }
 
   /// Empty for a key without checks.
-  Optional<HealthReport> brief(Key key) {
+  Optional<KeyHealthReport> brief(Key key) {
     return report(key, HealthVisibility.BRIEF);
   }
 
   KeyHealthJson.KeyReport full(Key key) {
     return new KeyHealthJson.KeyReport(
-        key, report(key, HealthVisibility.FULL).orElse(HealthReport.UNCHECKED));
+        key, report(key, HealthVisibility.FULL).orElse(KeyHealthReport.UNCHECKED));
   }
 
-  private Optional<HealthReport> report(Key key, HealthVisibility visibility) {
-    Optional<HealthReport> shown =
+  private Optional<KeyHealthReport> report(Key key, HealthVisibility visibility) {
+    Optional<KeyHealthReport> shown =
         query.report(key).map(all -> visibility.restrict(context.authorizer(), all));
-    if (shown.filter(HealthReport::filtered).isPresent()) {
+    if (shown.filter(KeyHealthReport::filtered).isPresent()) {
       context.reportHidden();
     }
     return shown;

@@ -13,7 +13,7 @@ import org.consulkv.ports.ServerCondition;
 /// @param acceptsEntries false while it cannot store entries
 /// @param staleTerm it can recover only under a leader of a later term than this; otherwise 0
 /// @param ticketHash identifies its request for the state; empty if it needs none
-record HealthReport(
+record PeerHealth(
     ServerCondition condition,
     DelayMeter delays,
     long term,
@@ -24,7 +24,7 @@ record HealthReport(
     String ticketHash) {
   private static final int MAX_DETAIL_CHARS = 2000;
 
-  HealthReport {
+  PeerHealth {
     voters = List.copyOf(voters);
   }
 
@@ -44,8 +44,8 @@ record HealthReport(
     out.writeUTF(ticketHash);
   }
 
-  static HealthReport readFrom(DataInputStream in) throws IOException {
-    return new HealthReport(
+  static PeerHealth readFrom(DataInputStream in) throws IOException {
+    return new PeerHealth(
         new ServerCondition(ServerCondition.Cause.named(in.readUTF()), in.readUTF(), readIds(in)),
         new DelayMeter(in.readLong(), in.readLong(), in.readInt()),
         in.readLong(),

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param sinceMillis as [KeyHealth#sinceMillis]
 /// @param filtered whether checks or definitions were left out that the caller may not read
-public record HealthReport(
+public record KeyHealthReport(
     String status,
     long sinceMillis,
     Duration deleteAfter,
     List<CheckReport> checks,
     boolean filtered) {
   /// A key without checks.
-  public static final HealthReport UNCHECKED = of(KeyHealth.UNCHECKED, List.of());
+  public static final KeyHealthReport UNCHECKED = of(KeyHealth.UNCHECKED, List.of());
 
   /// @param service the name of the service that it checks; empty if there is none, and null for a
   ///   missing check that may belong to any
@@ -35,12 +35,12 @@ public record HealthReport(
     }
   }
 
-  public HealthReport {
+  public KeyHealthReport {
     checks = List.copyOf(checks);
   }
 
-  static HealthReport of(KeyHealth health, List<CheckReport> checks) {
-    return new HealthReport(
+  static KeyHealthReport of(KeyHealth health, List<CheckReport> checks) {
+    return new KeyHealthReport(
         health.status(), health.sinceMillis(), health.deleteAfter(), checks, false);
   }
 }

@@ -11,13 +11,13 @@ import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.json.JsonObject;
 
 /// The checks of one response at one time: the worst first, and then by node and ID.
-final class HealthReport {
+final class CheckListing {
   /// A check whose last change is older has stopped flapping.
   private static final Duration FLAPPING_ENDS_AFTER = Duration.ofMinutes(10);
 
   private final Set<JsonObject> checks =
       new TreeSet<>(
-          Comparator.comparing(HealthReport::severity)
+          Comparator.comparing(CheckListing::severity)
               .thenComparing(check -> check.text("Node"))
               .thenComparing(check -> check.text("CheckID"))
               .thenComparing(check -> check.text("Key")));
@@ -28,7 +28,7 @@ final class HealthReport {
 
   /// @param checks may repeat a check, as the instances on one node do
   /// @param omitted the number of further checks, all of which pass
-  HealthReport(
+  CheckListing(
       List<JsonObject> checks, long omitted, CheckedKeys keys, boolean showsAll, Instant now) {
     this.checks.addAll(checks);
     this.checks.addAll(keys.named());
@@ -43,7 +43,7 @@ final class HealthReport {
   }
 
   Severity worst() {
-    return checks.stream().findFirst().map(HealthReport::severity).orElse(Severity.PASSING);
+    return checks.stream().findFirst().map(CheckListing::severity).orElse(Severity.PASSING);
   }
 
   List<JsonObject> shown() {
