@@ -187,7 +187,7 @@ class PeerRepairTest {
   @Test
   void rewritesDamagedFilesWhileItRuns() throws IOException {
     Damage.flip(a, "first");
-    a.log().scrub();
+    a.scrub();
     Await.until(() -> condition(a).cause() == Cause.REWRITING_FILES);
     awaitEverywhere("first", "second");
     servers.stop(b);
@@ -202,7 +202,7 @@ class PeerRepairTest {
     for (Path segment : a.segments()) {
       Files.delete(segment);
     }
-    a.log().scrub();
+    a.scrub();
     Await.until(Duration.ofSeconds(20), () -> a.log().status().term() > term, () -> "a new term");
     awaitEverywhere("first", "second");
     servers.leader().commit("third");

@@ -85,6 +85,11 @@ final class RestartableLog implements AutoCloseable {
     return log;
   }
 
+  /// Verifies the files now.
+  void scrub() {
+    log.scrub();
+  }
+
   /// Completed with the error that stopped the log.
   CompletableFuture<Throwable> fatal() {
     return fatal;

@@ -59,14 +59,14 @@ class ScrubberTest {
       server.commit("first");
       Path old = Files.createDirectories(server.config().directory().resolve("damaged/1/log"));
 
-      server.log().scrub();
+      server.scrub();
 
       Await.until(() -> Files.notExists(old));
     }
   }
 
   private static void scrub(RestartableLog server) {
-    server.log().scrub();
+    server.scrub();
     Await.until(
         () -> server.log().health().condition().cause() == ServerCondition.Cause.REWRITING_FILES);
     Await.until(() -> server.log().health().condition().isHealthy());
@@ -78,7 +78,7 @@ class ScrubberTest {
       server.commit("first");
       long term = server.log().status().term();
       Files.delete(server.segments().getLast());
-      server.log().scrub();
+      server.scrub();
       Await.until(() -> server.log().status().term() > term);
       Await.until(() -> server.log().health().condition().isHealthy() && server.log().leads());
       server.commit("second");
