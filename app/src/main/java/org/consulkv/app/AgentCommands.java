@@ -22,7 +22,7 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.source.ConfigException;
-import org.consulkv.consensus.LogRecovery;
+import org.consulkv.consensus.storage.LogRecovery;
 import org.consulkv.environment.AgentException;
 import org.consulkv.interop.snapshot.ConsulImport;
 import org.consulkv.interop.snapshot.ConversionReport;

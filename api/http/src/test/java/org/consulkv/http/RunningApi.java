@@ -18,7 +18,7 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.consensus.InMemoryLog;
-import org.consulkv.consensus.LogLimits;
+import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;

@@ -16,6 +16,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.thread.ThreadPool;
+import org.consulkv.consensus.batch.Batch;
+import org.consulkv.consensus.batch.Batcher;
+import org.consulkv.consensus.config.RatisLogConfig;
+import org.consulkv.consensus.election.CrashDetector;
+import org.consulkv.consensus.election.EarlyElection;
+import org.consulkv.consensus.health.HealthMonitor;
+import org.consulkv.consensus.peer.RaftPeerFilter;
+import org.consulkv.consensus.ratis.RaftRpc;
+import org.consulkv.consensus.ratis.RatisMembership;
+import org.consulkv.consensus.ratis.RatisNode;
+import org.consulkv.consensus.read.ReadIndex;
+import org.consulkv.consensus.repair.StateTransfer;
+import org.consulkv.consensus.replica.Replica;
+import org.consulkv.consensus.storage.DiskSpaceGuard;
+import org.consulkv.consensus.supervisor.LeadershipNotifier;
+import org.consulkv.consensus.supervisor.RatisLauncher;
+import org.consulkv.consensus.supervisor.RatisSupervisor;
+import org.consulkv.consensus.supervisor.StartupTracker;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
@@ -204,7 +222,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   /// Completes when the files are loaded and Ratis runs, or waits for a repair. A sole voter leads
   /// by then, unless its log takes long to replay.
   ///
-  /// @return fails with a [DamagedLogException] if acknowledged commands may be missing and no
+  /// @return fails with a `DamagedLogException` if acknowledged commands may be missing and no
   ///   other server has them, or with another `IOException` if the directory cannot be used. The
   ///   log must still be closed then
   public CompletableFuture<Void> opened() {

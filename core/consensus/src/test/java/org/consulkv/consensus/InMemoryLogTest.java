@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.consensus.peer.RaftPeerFilter;
 
 /// A filter that accepts every server, and lets a test observe the messages that pass it.
 ///

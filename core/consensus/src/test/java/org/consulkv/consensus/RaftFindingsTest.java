@@ -28,6 +28,7 @@ import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecuto
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.file.FileTrees;
 import org.consulkv.consensus.ScriptedGroup.Server;
+import org.consulkv.consensus.storage.GroupLayout;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +91,7 @@ class RaftFindingsTest {
     server.awaitCommands("new");
   }
 
-  /// [RaftReceiver] waits only for the writes of a follower, not for those of a former leader.
+  /// `RaftReceiver` waits only for the writes of a follower, not for those of a former leader.
   @Test
   void installsTheSnapshotOfANewLeaderWhileItWritesItsOwnEntry() throws IOException {
     server.elect();

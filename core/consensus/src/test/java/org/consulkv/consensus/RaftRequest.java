@@ -20,6 +20,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.consensus.batch.EntryCodec;
+import org.consulkv.consensus.peer.PeerReports;
+import org.consulkv.consensus.read.ReadIndex;
 
 /// A request of Raft, reduced to the fields of the Raft paper. Indexes start at 0, as in Ratis.
 sealed interface RaftRequest {

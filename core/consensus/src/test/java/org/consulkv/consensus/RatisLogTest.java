@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.consensus.config.RatisLogConfig;
+import org.consulkv.consensus.config.TestLogConfig;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.consensus.peer.RatisPeers;
+import org.consulkv.consensus.storage.RaftMetadataBackup;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;

@@ -13,11 +13,11 @@ import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.StateMachine;
 
 /// Records every command. The outcome of a command is its position, counted from 1.
-final class RecordingStateMachine implements StateMachine<Long> {
+public final class RecordingStateMachine implements StateMachine<Long> {
   /// A command that makes a snapshot unreadable, like a later version of the state.
-  static final String OF_A_LATER_RELEASE = "later-release";
+  public static final String OF_A_LATER_RELEASE = "later-release";
 
-  static final String PURGE = "purge";
+  public static final String PURGE = "purge";
 
   private final List<String> commands = new ArrayList<>();
   private final List<Integer> entrySizes = new CopyOnWriteArrayList<>();
@@ -25,7 +25,7 @@ final class RecordingStateMachine implements StateMachine<Long> {
 
   private volatile long stagedBytes;
 
-  void stagedBytes(long bytes) {
+  public void stagedBytes(long bytes) {
     stagedBytes = bytes;
   }
 
@@ -42,7 +42,7 @@ final class RecordingStateMachine implements StateMachine<Long> {
   }
 
   /// Runs on the apply thread before each entry.
-  void beforeApply(Runnable action) {
+  public void beforeApply(Runnable action) {
     beforeApply = action;
   }
 
@@ -60,14 +60,14 @@ final class RecordingStateMachine implements StateMachine<Long> {
     return outcomes;
   }
 
-  List<String> commands() {
+  public List<String> commands() {
     synchronized (commands) {
       return List.copyOf(commands);
     }
   }
 
   /// Number of commands in each entry that was applied here.
-  List<Integer> entrySizes() {
+  public List<Integer> entrySizes() {
     return List.copyOf(entrySizes);
   }
 

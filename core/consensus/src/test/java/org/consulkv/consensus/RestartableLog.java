@@ -16,6 +16,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.consensus.config.RatisLogConfig;
+import org.consulkv.consensus.config.TestLogConfig;
+import org.consulkv.consensus.peer.RaftPeerFilter;
+import org.consulkv.consensus.ratis.RaftRpc;
+import org.consulkv.consensus.storage.DiskSpaceGuard;
+import org.consulkv.consensus.storage.GroupLayout;
+import org.consulkv.consensus.storage.LogSegment;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -23,7 +30,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.FreePort;
 
 /// A server with its directory, which a test can close and open again.
-final class RestartableLog implements AutoCloseable {
+public final class RestartableLog implements AutoCloseable {
   private final Path directory;
   private RatisLogConfig config;
   private RecordingStateMachine stateMachine = new RecordingStateMachine();
@@ -34,45 +41,46 @@ final class RestartableLog implements AutoCloseable {
   private RaftPeerFilter peerFilter = traffic;
   private RatisLog<Long> log;
 
-  @SuppressWarnings("NullAway.Init") // open() comes first
+  @SuppressWarnings("NullAway.Init")
+  public // open() comes first
   RestartableLog(Path directory) {
     this.directory = directory;
     this.disk = new DiskSpaceGuard(directory, () -> Long.MAX_VALUE);
     this.config = TestLogConfig.singleServer("n1", FreePort.next(), directory.resolve("raft"));
   }
 
-  RestartableLog with(RatisLogConfig changed) {
+  public RestartableLog with(RatisLogConfig changed) {
     config = changed;
     return this;
   }
 
-  RestartableLog with(DiskSpaceGuard changed) {
+  public RestartableLog with(DiskSpaceGuard changed) {
     disk = changed;
     return this;
   }
 
-  RestartableLog with(AddressBook changed) {
+  public RestartableLog with(AddressBook changed) {
     addressBook = changed;
     return this;
   }
 
-  RestartableLog with(RaftPeerFilter changed) {
+  public RestartableLog with(RaftPeerFilter changed) {
     peerFilter = changed;
     return this;
   }
 
-  RatisLogConfig config() {
+  public RatisLogConfig config() {
     return config;
   }
 
-  RestartableLog open() throws IOException {
+  public RestartableLog open() throws IOException {
     stateMachine = new RecordingStateMachine();
     RaftRpc rpc = RaftRpc.open(config, addressBook, new RpcMethods(), peerFilter);
     log = RatisLog.open(config, stateMachine, fatal::complete, rpc, disk);
     return this;
   }
 
-  RestartableLog reopen() throws IOException {
+  public RestartableLog reopen() throws IOException {
     log.close();
     return open();
   }
@@ -81,12 +89,12 @@ final class RestartableLog implements AutoCloseable {
     return traffic;
   }
 
-  RatisLog<Long> log() {
+  public RatisLog<Long> log() {
     return log;
   }
 
   /// Verifies the files now.
-  void scrub() {
+  public void scrub() {
     log.scrub();
   }
 
@@ -95,21 +103,21 @@ final class RestartableLog implements AutoCloseable {
     return fatal;
   }
 
-  RecordingStateMachine stateMachine() {
+  public RecordingStateMachine stateMachine() {
     return stateMachine;
   }
 
-  CompletableFuture<Long> propose(String command) {
+  public CompletableFuture<Long> propose(String command) {
     return log.propose(Bytes.utf8(command));
   }
 
-  long commit(String command) {
+  public long commit(String command) {
     return propose(command).orTimeout(20, SECONDS).join();
   }
 
   /// Proposes `prefix0`, `prefix1` and so on without waiting in between, then waits for all
   /// outcomes.
-  List<String> commitMany(String prefix, int count) {
+  public List<String> commitMany(String prefix, int count) {
     List<String> commands = IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
     var outcomes = new ArrayList<CompletableFuture<Long>>();
     commands.forEach(command -> outcomes.add(propose(command)));
@@ -118,15 +126,15 @@ final class RestartableLog implements AutoCloseable {
   }
 
   /// The `current` directory of the Raft group, which contains the log files.
-  Path current() {
+  public Path current() {
     return GroupLayout.groupDirectory(config.directory()).resolve("current");
   }
 
-  Path snapshots() {
+  public Path snapshots() {
     return GroupLayout.snapshotDirectory(GroupLayout.groupDirectory(config.directory()));
   }
 
-  List<Path> segments() throws IOException {
+  public List<Path> segments() throws IOException {
     try (Stream<Path> files = Files.list(current())) {
       return files.filter(file -> LogSegment.of(file).isPresent()).sorted().toList();
     }
@@ -147,7 +155,7 @@ final class RestartableLog implements AutoCloseable {
     return new RestartableLog(target);
   }
 
-  static Reason reasonOf(CompletableFuture<?> failed) {
+  public static Reason reasonOf(CompletableFuture<?> failed) {
     try {
       failed.get(20, SECONDS);
       throw new AssertionError("did not fail");
@@ -158,7 +166,7 @@ final class RestartableLog implements AutoCloseable {
     }
   }
 
-  static Reason reasonOf(Exception wrapping) {
+  public static Reason reasonOf(Exception wrapping) {
     if (wrapping.getCause() instanceof LogException expected) {
       return expected.reason();
     }

@@ -14,13 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.consulkv.consensus.config.RatisLogConfig;
+import org.consulkv.consensus.config.TestLogConfig;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 
 /// Servers on this machine, each with a directory and a port, and their address book.
-final class TestServers implements AutoCloseable {
+public final class TestServers implements AutoCloseable {
   /// The longest election timeout: servers keep their leader even if a busy machine stops all of
   /// them for a second. Few tests are about elections.
   private static final int RAFT_MULTIPLIER = 10;
@@ -29,12 +31,12 @@ final class TestServers implements AutoCloseable {
   private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
   private final List<RestartableLog> running = new ArrayList<>();
 
-  TestServers(Path directory) {
+  public TestServers(Path directory) {
     this.directory = directory;
   }
 
   /// Starts a cluster with all these servers as its initial members.
-  static TestServers startCluster(Path directory, String... ids) throws IOException {
+  public static TestServers startCluster(Path directory, String... ids) throws IOException {
     var servers = new TestServers(directory);
     var members = new ArrayList<Peer>();
     for (String id : ids) {
@@ -46,11 +48,11 @@ final class TestServers implements AutoCloseable {
     return servers;
   }
 
-  AddressBook addressBook() {
+  public AddressBook addressBook() {
     return id -> Optional.ofNullable(addresses.get(id));
   }
 
-  RestartableLog start(String id, List<Peer> members) throws IOException {
+  public RestartableLog start(String id, List<Peer> members) throws IOException {
     return start(id, members, FreePort.next());
   }
 
@@ -65,32 +67,32 @@ final class TestServers implements AutoCloseable {
   }
 
   /// All servers in the address book, as voters.
-  List<Peer> peers() {
+  public List<Peer> peers() {
     return addresses.entrySet().stream()
         .map(entry -> new Peer(entry.getKey(), "127.0.0.1:" + entry.getValue().getPort(), true))
         .toList();
   }
 
   /// The servers that run.
-  List<RestartableLog> all() {
+  public List<RestartableLog> all() {
     return List.copyOf(running);
   }
 
-  RestartableLog get(String id) {
+  public RestartableLog get(String id) {
     return running.stream().filter(s -> s.config().id().equals(id)).findFirst().orElseThrow();
   }
 
-  void stop(RestartableLog server) {
+  public void stop(RestartableLog server) {
     server.close();
     running.remove(server);
   }
 
-  void restart(RestartableLog server) throws IOException {
+  public void restart(RestartableLog server) throws IOException {
     running.add(server.open());
   }
 
   /// Waits for a leader that is ready and returns it.
-  RestartableLog leader() {
+  public RestartableLog leader() {
     List<RestartableLog> found = new ArrayList<>();
     Await.until(() -> found.addAll(running.stream().filter(TestServers::isReadyLeader).toList()));
     return found.getLast();
@@ -107,13 +109,13 @@ final class TestServers implements AutoCloseable {
   }
 
   /// Returns any server that is not the leader.
-  RestartableLog follower() {
+  public RestartableLog follower() {
     RestartableLog leader = leader();
     return running.stream().filter(server -> server != leader).findFirst().orElseThrow();
   }
 
   /// Retries until the attempt succeeds; it may fail while there is no leader.
-  static void eventually(Attempt attempt) {
+  public static void eventually(Attempt attempt) {
     Await.until(() -> {
       try {
         attempt.start().get(20, SECONDS);
@@ -127,7 +129,7 @@ final class TestServers implements AutoCloseable {
   }
 
   /// An operation that may fail.
-  interface Attempt {
+  public interface Attempt {
     CompletableFuture<?> start();
   }
 

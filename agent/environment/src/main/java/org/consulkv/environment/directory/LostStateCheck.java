@@ -3,7 +3,7 @@ package org.consulkv.environment.directory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.consensus.LogRecovery;
+import org.consulkv.consensus.storage.LogRecovery;
 import org.consulkv.environment.AgentException;
 
 /// Refuses to start a server with an empty store if the data directory contains, or should contain,

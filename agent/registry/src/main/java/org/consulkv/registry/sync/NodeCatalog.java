@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.consensus.LogLimits;
+import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.registry.local.CatalogCheckSource;

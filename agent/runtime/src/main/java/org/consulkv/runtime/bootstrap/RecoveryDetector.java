@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consensus.RaftPeerFilter;
+import org.consulkv.consensus.peer.RaftPeerFilter;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.api.LimitConfig;
-import org.consulkv.consensus.RatisLogConfig.Snapshots;
+import org.consulkv.consensus.config.RatisLogConfig.Snapshots;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcTls;

@@ -12,7 +12,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.api.KvConfig;
 import org.consulkv.config.cluster.RaftConfig.SnapshotSchedule;
 import org.consulkv.config.security.AclConfig;
-import org.consulkv.consensus.RatisLogConfig;
+import org.consulkv.consensus.config.RatisLogConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.StartRollback;
 import org.consulkv.environment.directory.LostStateCheck;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consensus.RaftObserver;
+import org.consulkv.consensus.config.RaftObserver;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.telemetry.metrics.CounterMetric;

@@ -1,0 +1,103 @@
+package org.consulkv.consensus.ratis;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.ratis.metrics.LongCounter;
+import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.metrics.MetricRegistryInfo;
+import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.util.TimeDuration;
+
+/// Disables the metrics of Ratis: its registries take a quarter of its start-up time and cost time
+/// for every entry. Operators see the metrics of this project instead.
+///
+/// Threading: immutable.
+public final class NoOpMetrics extends MetricRegistries {
+  private static final Timekeeper.Context NO_OP_CONTEXT = () -> 0;
+  private static final Timekeeper TIMER = () -> NO_OP_CONTEXT;
+  private static final LongCounter COUNTER = new NoOpCounter();
+
+  /// Called by the service loader.
+  public NoOpMetrics() {}
+
+  @Override
+  public RatisMetricRegistry create(MetricRegistryInfo info) {
+    return new Registry(info);
+  }
+
+  @Override
+  public Optional<RatisMetricRegistry> get(MetricRegistryInfo info) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean remove(MetricRegistryInfo info) {
+    return false;
+  }
+
+  @Override
+  public void clear() {}
+
+  @Override
+  public Set<MetricRegistryInfo> getMetricRegistryInfos() {
+    return Set.of();
+  }
+
+  @Override
+  public Collection<RatisMetricRegistry> getMetricRegistries() {
+    return List.of();
+  }
+
+  @Override
+  public void addReporterRegistration(
+      Consumer<RatisMetricRegistry> start, Consumer<RatisMetricRegistry> stop) {}
+
+  @Override
+  public void enableJmxReporter() {}
+
+  @Override
+  public void enableConsoleReporter(TimeDuration rate) {}
+
+  private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
+    @Override
+    public Timekeeper timer(String name) {
+      return TIMER;
+    }
+
+    @Override
+    public LongCounter counter(String name) {
+      return COUNTER;
+    }
+
+    @Override
+    public boolean remove(String name) {
+      return false;
+    }
+
+    @Override
+    public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {}
+
+    @Override
+    public MetricRegistryInfo getMetricRegistryInfo() {
+      return info;
+    }
+  }
+
+  private static final class NoOpCounter implements LongCounter {
+    @Override
+    public void inc(long count) {}
+
+    @Override
+    public void dec(long count) {}
+
+    @Override
+    public long getCount() {
+      return 0;
+    }
+  }
+}
