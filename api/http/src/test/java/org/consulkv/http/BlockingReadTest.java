@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,13 +95,10 @@ class BlockingReadTest {
   }
 
   private void awaitParked(int count) {
-    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (api.parked() != count) {
-      assertThat(System.nanoTime())
-          .as("%d parked, not %d", api.parked(), count)
-          .isLessThan(deadline);
-      Thread.onSpinWait();
-    }
+    Await.until(
+        Duration.ofSeconds(20),
+        () -> api.parked() == count,
+        () -> api.parked() + " parked, not " + count);
   }
 
   @ParameterizedTest

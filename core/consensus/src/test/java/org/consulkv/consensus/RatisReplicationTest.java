@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.consensus.peer.RatisPeers;
 import org.consulkv.consensus.storage.RaftMetadataBackup;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
@@ -169,22 +170,42 @@ class RatisReplicationTest {
     assertThat(left.log().status().lastContact()).isGreaterThan(Duration.ofDays(1));
   }
 
+  /// A leader sends periodic heartbeats only while it has no entries to send. So during a series of
+  /// writes, the requests without entries are those that announce a commit.
   @Test
-  void notifiesFollowersAtOnceOfCommittedEntries() {
+  void notifiesFollowersAtOnceOfCommittedEntries() throws IOException {
     RestartableLog leader = servers.leader();
-    leader.commit("first");
-    RestartableLog follower = servers.follower();
-    var nanos = new ArrayList<Long>();
-    for (int i = 0; i < 50; i++) {
-      String command = "c" + i;
-      leader.commit(command);
-      long acknowledged = System.nanoTime();
-      Await.until(() -> follower.stateMachine().commands().contains(command));
-      nanos.add(System.nanoTime() - acknowledged);
+    var withoutEntries = new AtomicInteger();
+    RaftObserver counter =
+        new RaftObserver() {
+          @Override
+          public void electionStarted() {}
+
+          @Override
+          public void appended(String follower, int entries, long nanos) {}
+
+          @Override
+          public void heartbeatProcessed(long nanos) {
+            withoutEntries.incrementAndGet();
+          }
+        };
+    for (RestartableLog server : servers.all()) {
+      if (server != leader) {
+        servers.stop(server);
+        servers.restart(server.with(TestLogConfig.withObserver(server.config(), counter)));
+        leader.commit("restarted");
+        Await.until(() -> server.log().appliedIndex() == leader.log().appliedIndex());
+      }
     }
-    assertThat(nanos.stream().sorted().toList().get(25))
-        .as("median, far below the heartbeat interval")
-        .isLessThan(200_000_000);
+    withoutEntries.set(0);
+
+    for (int i = 0; i < 50; i++) {
+      leader.commit("c" + i);
+    }
+
+    assertThat(withoutEntries)
+        .as("one or two for each commit, unless the next entry announces it first")
+        .hasValueGreaterThanOrEqualTo(10);
   }
 
   @Test

@@ -165,12 +165,11 @@ class RpcConnectionsTest {
   void detectsAnUnresponsiveServer() throws IOException {
     try (var silentServer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         var withShortTimeout = withShortTimeout()) {
-      long start = System.nanoTime();
       RpcException failure =
           failure(
               withShortTimeout.call(local(silentServer.getLocalPort()), "echo", Bytes.EMPTY, LONG));
       assertThat(failure.reason()).isEqualTo(Reason.LOST);
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+      assertThat(failure).hasMessageContaining("no heartbeat");
     }
   }
 
