@@ -102,8 +102,14 @@
     <!-- A JUnit tag expression. Unit tests have no tag; tests/run selects the other tiers (docs/internals/testing.md). -->
     <test.tags>none()</test.tags>
     <test.jvm.options/>
-    <!-- `all` runs every seed of a @SeededTest, as .ci/run does. `sample` runs a fifth of them. -->
+    <!-- Set by the profile `coverage`. -->
+    <coverage.agent/>
+    <!-- `all` runs every seed of a @SeededTest, as .ci/run does. `sample` runs a fifth of them, and `new` random ones. -->
     <test.seeds>sample</test.seeds>
+    <!-- The limit of each test, setup and teardown method that has no @Timeout of its own or of its tier. -->
+    <test.timeout>5m</test.timeout>
+    <!-- Seconds for all tests of a module. It ends hangs that JUnit does not limit: in constructors and in dynamic tests. -->
+    <surefire.timeout>7200</surefire.timeout>
     <!-- The output of tests goes to target/surefire-reports. A failure still prints its message and its stack. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- `true` in a module that runs test.threads classes at a time. There, a class is @Isolated if it reads the log, or measures or
@@ -249,6 +255,19 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+              <junit.jupiter.extensions.autodetection.include>org.consulkv.testkit.*</junit.jupiter.extensions.autodetection.include>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
           <configuration>
@@ -371,10 +390,15 @@
           </includes>
           <groups>${test.tags}</groups>
           <!-- Tests end before the optimizing compiler pays off. -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
+          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm.options} @{coverage.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <seeds>${test.seeds}</seeds>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+            <junit.jupiter.extensions.autodetection.include>org.consulkv.testkit.*</junit.jupiter.extensions.autodetection.include>
             <junit.jupiter.execution.parallel.enabled>${test.concurrent}</junit.jupiter.execution.parallel.enabled>
             <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
             <junit.jupiter.execution.parallel.config.executor-service>WORKER_THREAD_POOL</junit.jupiter.execution.parallel.config.executor-service>
@@ -548,6 +572,7 @@
         <test.seeds>all</test.seeds>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <surefire.timeout>0</surefire.timeout>
       </properties>
     </profile>
     <!-- The benchmarks and the counted budgets. Their scripts and tests/run select this profile. -->
@@ -565,6 +590,41 @@
         <module>tests/frameworks</module>
         <module>tests/interop</module>
       </modules>
+    </profile>
+    <!-- Writes the coverage of each module by its own tests to target/site/jacoco. There is no threshold. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <includes>
+                <include>org/consulkv/**</include>
+              </includes>
+              <append>false</append>
+            </configuration>
+            <executions>
+              <execution>
+                <id>prepare-agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Mutation tests of -DtargetClasses; docs/internals/testing.md has the command. PIT ignores toolchains: run Maven on JDK 25. -->
     <profile>

@@ -1,4 +1,4 @@
-# Runs all tiers of tests every night, and a new sample of the long fault tests.
+# Runs all tiers of tests every night, the seeded tests with new seeds, and a new sample of the long fault tests.
 name: nightly
 
 on:
@@ -14,9 +14,19 @@ jobs:
     uses: ./.github/workflows/test.yml
     with: { options: --all }
 
+  seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      # The output ends with the options that replay each failure.
+      - run: tests/run seeds
+
   long-faults:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240 # the build, the budget, and a last case that hangs
+    timeout-minutes: 270 # the build, the budget, the fuzzed input, and a last case that hangs
     container:
       image: debian:12
       # As in test.yml.
@@ -34,6 +44,9 @@ jobs:
       - run: .ci/install faults
       # Without --seed, each run picks a new one and prints it.
       - run: tests/run long-faults --minutes 180
+      # The seeded tests that `tests/run seeds` omits, because they need root.
+      - if: success() || failure()
+        run: tests/run faults -Dtest.seeds=new '-Dtest=org/consulkv/faults/fuzz/*Test'
       - if: failure()
         uses: actions/upload-artifact@v4
         with: { name: long-faults, path: tests/faults/target/long-faults }

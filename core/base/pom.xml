@@ -11,6 +11,12 @@
   <name>consul-kv-base</name>
   <description>What every module may use, the command line included: Go durations, addresses, durable files, PEM keys, tar archives; JDK only</description>
 
+  <!-- testkit depends on this module, so its TimeoutWatchdog is missing here. These settings show the threads, and end a hung JVM. -->
+  <properties>
+    <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+    <surefire.timeout>600</surefire.timeout>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.errorprone</groupId>

@@ -11,6 +11,12 @@
   <name>consul-kv-ports</name>
   <description>Ports to the outside world: clock, timers, randomness, the replicated log and calls between agents</description>
 
+  <!-- testkit depends on this module, so its TimeoutWatchdog is missing here. These settings show the threads, and end a hung JVM. -->
+  <properties>
+    <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+    <surefire.timeout>600</surefire.timeout>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -15,6 +15,7 @@
     <!-- Most classes spend their time waiting. Those that use all processors are @Isolated. -->
     <test.concurrent>true</test.concurrent>
     <test.threads>3</test.threads>
+    <test.timeout>15m</test.timeout>
   </properties>
 
   <dependencies>

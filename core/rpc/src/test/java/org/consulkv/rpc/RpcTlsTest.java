@@ -36,6 +36,8 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.tls.Identity;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -84,10 +86,10 @@ class RpcTlsTest {
     assertThat(stream(tls(member, true, true, DC1))).isEqualTo("hello");
   }
 
-  @Test
-  void deliversLongAndShortResponsesUnchanged() throws Exception {
+  @SeededTest(runs = 1)
+  void deliversLongAndShortResponsesUnchanged(Gen gen) throws Exception {
     var tls = tls(member, true, true, DC1);
-    var random = new Random(1);
+    var random = new Random(gen.number());
     List<CompletableFuture<Boolean>> unchanged = new ArrayList<>();
     try (var client = RpcConnections.start("test", () -> Optional.of(tls), LONG_TIMEOUT)) {
       for (int i = 0; i < 20; i++) {

@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
 import org.consulkv.consensus.peer.DelayMeter;
 import org.consulkv.consensus.peer.Electorate;
 import org.consulkv.consensus.peer.PeerHealth;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
 
 /// Runs [DegradationDetector] and [StepDownPolicy] for the leader of three servers, in virtual
@@ -71,11 +72,10 @@ class StepDownPolicyTest {
     assertThat(handovers).containsExactly(4_000L, 14_000L, 34_000L, 74_000L);
   }
 
-  @Test
-  void occasionalSlowSyncsChangeNothing() {
-    var random = new Random(1);
+  @SeededTest(runs = 1)
+  void occasionalSlowSyncsChangeNothing(Gen gen) {
     for (int probe = 0; probe < 1_200; probe++) {
-      var delays = new DelayMeter(random.nextInt(random.nextInt(20) == 0 ? 1_900 : 70), 0, 20);
+      var delays = new DelayMeter(gen.below(gen.onceIn(20) ? 1_900 : 70), 0, 20);
       run(500, () -> delays);
     }
     assertThat(handovers).isEmpty();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.consulkv.testkit.seed.Gen;
-import org.junit.jupiter.api.Test;
+import org.consulkv.testkit.seed.SeededTest;
 
 /// The build runs it with 200 members and one minute of packet loss. The long form:
 /// `-Dgossip.members=1000 -Dgossip.minutes=10`.
@@ -14,9 +14,9 @@ class SwimLargePoolTest {
   private static final int MEMBERS = Integer.getInteger("gossip.members", 200);
   private static final Duration LOSSY = ofMinutes(Integer.getInteger("gossip.minutes", 1));
 
-  @Test
-  void convergesDetectsAFailureAndToleratesPacketLoss() {
-    var pool = new SwimSimulation(new Gen(Long.getLong("seed", 4), 100), SwimConfig.LAN);
+  @SeededTest(runs = 1)
+  void convergesDetectsAFailureAndToleratesPacketLoss(Gen gen) {
+    var pool = new SwimSimulation(gen, SwimConfig.LAN);
     pool.members(MEMBERS);
     assertThat(pool.runUntil(pool::allSeeAllAlive, ofMinutes(2))).isLessThan(ofSeconds(60));
 

@@ -11,9 +11,9 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget.Transfer;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryBudgetTest {
   private static final long MB = 1 << 20;
@@ -123,10 +123,9 @@ class MemoryBudgetTest {
     assertThat(begin("large").progress(64 * MB, 64 * MB)).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
-  void neverHoldsMoreThanItsLimitOnceMessagesWereClosed(long seed) {
-    Random random = new Random(seed);
+  @SeededTest(runs = 5)
+  void neverHoldsMoreThanItsLimitOnceMessagesWereClosed(Gen gen) {
+    Random random = new Random(gen.number());
     List<Transfer> open = new ArrayList<>();
     for (int i = 0; i < 5000; i++) {
       pass(Duration.ofMillis(random.nextInt(200)));

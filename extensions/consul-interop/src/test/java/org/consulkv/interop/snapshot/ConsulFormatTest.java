@@ -43,6 +43,8 @@ import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionTable;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -421,12 +423,12 @@ class ConsulFormatTest {
   }
 
   /// Any other exception would stop all servers, if it occurred while the state is loaded.
-  @Test
-  void loadsOrRefusesRecordsWithChangedBytes() throws IOException {
+  @SeededTest(runs = 1)
+  void loadsOrRefusesRecordsWithChangedBytes(Gen gen) throws IOException {
     byte[] whole = recorded();
     var reader = new RecordReader(new ByteArrayInputStream(whole));
     Bytes header = Bytes.owning(Arrays.copyOf(whole, reader.bytes()));
-    var random = new Random(1);
+    var random = new Random(gen.number());
     int refused = 0;
     for (int at = header.length(); reader.next(); at += reader.bytes()) {
       for (int run = 0; run < (reader.type() == RecordType.KEY.number ? 1 : 20); run++) {

@@ -31,6 +31,8 @@ final class CaseFinder implements TestExecutionListener {
                 .selectors(selector)
                 .filters(TagFilter.includeTags("faults"))
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                .configurationParameter(
+                    "junit.jupiter.extensions.autodetection.include", DryRun.class.getName())
                 .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
                 .build(),
             finder);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.testkit.machine.TimeoutWatchdog;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -104,6 +105,10 @@ final class CaseProcess {
           .execute(
               LauncherDiscoveryRequestBuilder.request()
                   .selectors(DiscoverySelectors.selectUniqueId(arguments[0]))
+                  .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                  .configurationParameter(
+                      "junit.jupiter.extensions.autodetection.include",
+                      TimeoutWatchdog.class.getName())
                   .build(),
               summary,
               new Progress());

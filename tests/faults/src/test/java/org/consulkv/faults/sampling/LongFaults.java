@@ -51,8 +51,7 @@ final class LongFaults {
 
   private static List<String> properties(Optional<Duration> budget, long seed, String[] options) {
     List<String> all =
-        new ArrayList<>(
-            List.of("-Dfaults=long", "-Dfaults.seed=" + seed, "-Dseeds.offset=" + seed));
+        new ArrayList<>(List.of("-Dfaults=long", "-Dfaults.seed=" + seed, "-Dseeds=" + seed));
     budget.ifPresent(time -> all.add("-Dfaults.minutes=" + time.toMinutes()));
     all.addAll(List.of(options));
     return all;

@@ -1,4 +1,4 @@
-/// Free ports and waiting for conditions, for tests with real agents.
+/// Free ports, waiting for conditions and timeouts, for tests with real threads and agents.
 @NullMarked
 package org.consulkv.testkit.machine;
 

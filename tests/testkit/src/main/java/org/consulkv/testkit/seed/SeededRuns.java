@@ -1,5 +1,6 @@
 package org.consulkv.testkit.seed;
 
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 
@@ -31,14 +33,25 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     }
     SeededTest test = context.getRequiredTestMethod().getAnnotation(SeededTest.class);
     int runs = Integer.getInteger("runs", test.runs());
-    // The long fault tests set an offset, so that each of their runs tries other inputs.
+    String seeds = System.getProperty("seeds", "all");
     long base =
-        (context.getRequiredTestMethod().getName().hashCode() & 0xffff_ffffL)
-            + Long.getLong("seeds.offset", 0);
-    boolean sample =
-        "sample".equals(System.getProperty("seeds")) && System.getProperty("runs") == null;
+        (context.getRequiredTestMethod().getName().hashCode() & 0xffff_ffffL) + offsetOf(seeds);
+    boolean sample = seeds.equals("sample") && System.getProperty("runs") == null;
     return (sample ? sampleOf(runs) : IntStream.range(0, runs))
         .mapToObj(run -> new Run(seed(base, run, runs)));
+  }
+
+  /// Returns the distance from the fixed seeds. The long fault tests pass a number, so that their
+  /// whole run can be repeated.
+  static long offsetOf(String seeds) {
+    return switch (seeds) {
+      case "sample", "all" -> 0;
+      case "new" -> new SecureRandom().nextLong();
+      case String number when number.matches("[0-9]{1,18}") -> Long.parseLong(number);
+      default ->
+          throw new IllegalArgumentException(
+              "test.seeds must be sample, all, new or a number, not " + seeds);
+    };
   }
 
   /// Selects a fifth of the runs, but at least five, evenly from the smallest to the largest.
@@ -52,7 +65,8 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     return ((base * 1_000_003L + run) & 0xff_ffff_ffffL) << 8 | size;
   }
 
-  private record Run(long seed) implements TestTemplateInvocationContext, ParameterResolver {
+  private record Run(long seed)
+      implements TestTemplateInvocationContext, ParameterResolver, TestExecutionExceptionHandler {
     @Override
     public String getDisplayName(int invocationIndex) {
       return "seed=" + seed;
@@ -71,6 +85,17 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
       return new Gen(seed, (int) (seed & 0xff));
+    }
+
+    /// Puts the seed into the message, because Maven reports a failure without the display name.
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
+      String test =
+          context.getRequiredTestClass().getSimpleName()
+              + "#"
+              + context.getRequiredTestMethod().getName();
+      throw new AssertionError(
+          "replay with -Dtest='" + test + "' -Dseed=" + seed + "\n" + failure, failure);
     }
   }
 }

@@ -9,10 +9,11 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A test that runs with many generated inputs; see [Gen]. The inputs grow from run to run, so the
-/// first failure usually has a small one. Seeds are fixed and part of each run's name. `-Dseed=…`
-/// repeats a single run, `-Druns=…` changes the number of runs.
+/// first failure usually has a small one. The seed is part of each run's name and of its failure.
+/// `-Dseed=…` repeats a single run, `-Druns=…` changes the number of runs.
 ///
-/// `mvn verify` runs a sample of the seeds. `.ci/run` passes `-Dtest.seeds=all`.
+/// `mvn verify` runs a sample of a fixed list of seeds, and `.ci/run` the whole list. Every night,
+/// `tests/run seeds` passes `-Dtest.seeds=new`, so the test must pass with any seed.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

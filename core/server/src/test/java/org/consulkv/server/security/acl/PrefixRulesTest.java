@@ -13,20 +13,20 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PrefixRulesTest {
   private static final List<String> NAMES =
       List.of("", "a", "ab", "abc", "abd", "b", "aä", "ä", "abcd");
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void grantExactlyWhatTheRulesGrant(boolean allowByDefault) {
-    var random = new Random(1);
+  @SeededTest(runs = 2)
+  void grantExactlyWhatTheRulesGrant(Gen gen) {
+    var random = new Random(gen.number());
     List<Access> levels = List.of(Access.DENY, Access.READ, Access.WRITE);
     for (int round = 0; round < 200; round++) {
+      boolean allowByDefault = round % 2 == 0;
       List<Rule> rules = new ArrayList<>();
       for (int i = random.nextInt(8); i > 0; i--) {
         rules.add(
