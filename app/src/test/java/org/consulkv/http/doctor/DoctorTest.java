@@ -1,4 +1,4 @@
-package org.consulkv.http.doctor;
+package org.consulkv.http.cluster.doctor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;

@@ -1,4 +1,4 @@
 @NullMarked
-package org.consulkv.http.doctor;
+package org.consulkv.http.cluster.doctor;
 
 import org.jspecify.annotations.NullMarked;

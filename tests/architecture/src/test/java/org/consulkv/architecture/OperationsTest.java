@@ -114,7 +114,7 @@ class OperationsTest {
           "enforces the guards of routes, and limits the size of requests",
           "mesh.routes",
           "denies the authorization of a connection before it checks the body",
-          "http.event",
+          "http.cluster.event",
           "lists the events that this agent has received",
           "routing.keyring",
           "changes the gossip keys",

@@ -9,7 +9,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.http.definition.DefinitionBodyReader;
+import org.consulkv.http.agent.definition.DefinitionBodyReader;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;

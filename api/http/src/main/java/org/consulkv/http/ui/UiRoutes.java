@@ -1,6 +1,6 @@
 package org.consulkv.http.ui;
 
-import static org.consulkv.http.catalog.CatalogParameters.required;
+import static org.consulkv.http.discovery.catalog.CatalogParameters.required;
 
 import java.util.List;
 import org.consulkv.http.read.ReadHandler;

@@ -3,13 +3,13 @@ package org.consulkv.interop.routes;
 import static org.consulkv.server.format.json.JsonTypes.INT64;
 
 import java.nio.file.Path;
+import org.consulkv.http.cluster.snapshot.SnapshotRoutes;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.interop.snapshot.ConversionReport;
 import org.consulkv.interop.snapshot.FollowSnapshot;
 import org.consulkv.server.format.json.JsonMapping;

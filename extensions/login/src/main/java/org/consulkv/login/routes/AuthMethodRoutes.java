@@ -1,15 +1,13 @@
 package org.consulkv.login.routes;
 
-import static org.consulkv.http.acl.AclRequests.ACL_READ;
-import static org.consulkv.http.acl.AclRequests.body;
-import static org.consulkv.http.acl.AclRequests.creates;
-import static org.consulkv.http.acl.AclRequests.delete;
-import static org.consulkv.http.acl.AclRequests.withBody;
 import static org.consulkv.http.route.Route.Trait.ERRORS_CARRY_META;
+import static org.consulkv.http.security.acl.AclRequests.ACL_READ;
+import static org.consulkv.http.security.acl.AclRequests.body;
+import static org.consulkv.http.security.acl.AclRequests.creates;
+import static org.consulkv.http.security.acl.AclRequests.delete;
+import static org.consulkv.http.security.acl.AclRequests.withBody;
 
 import java.util.List;
-import org.consulkv.http.acl.AclRequests;
-import org.consulkv.http.acl.AclRequests.Entry;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
@@ -18,6 +16,8 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.http.security.acl.AclRequests;
+import org.consulkv.http.security.acl.AclRequests.Entry;
 import org.consulkv.login.server.AuthMethodOperations;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclWrite;

@@ -1,15 +1,15 @@
 package org.consulkv.login.routes;
 
-import static org.consulkv.http.acl.AclRequests.MALFORMED_BODY;
-import static org.consulkv.http.acl.AclRequests.withBody;
+import static org.consulkv.http.security.acl.AclRequests.MALFORMED_BODY;
+import static org.consulkv.http.security.acl.AclRequests.withBody;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
-import org.consulkv.http.acl.AclRequests;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.security.acl.AclRequests;
 import org.consulkv.login.server.LoginOperations;
 import org.consulkv.login.server.LoginOperations.Credentials;
 import org.consulkv.login.server.LoginOperations.OidcCallback;

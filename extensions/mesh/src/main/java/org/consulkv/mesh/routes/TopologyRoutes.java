@@ -1,6 +1,6 @@
 package org.consulkv.mesh.routes;
 
-import static org.consulkv.http.catalog.CatalogParameters.required;
+import static org.consulkv.http.discovery.catalog.CatalogParameters.required;
 
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.read.ReadHandler;

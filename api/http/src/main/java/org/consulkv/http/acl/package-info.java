@@ -1,5 +1,0 @@
-/// `/v1/acl`.
-@NullMarked
-package org.consulkv.http.acl;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The audit log: who sent which request from where, and its outcome.
-@NullMarked
-package org.consulkv.http.audit;
-
-import org.jspecify.annotations.NullMarked;

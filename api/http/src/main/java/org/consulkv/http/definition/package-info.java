@@ -1,5 +1,0 @@
-/// Reads definitions of services and checks in request bodies.
-@NullMarked
-package org.consulkv.http.definition;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Thread dumps and flight recordings of the agent, for `consul debug`.
-@NullMarked
-package org.consulkv.http.diagnostics;
-
-import org.jspecify.annotations.NullMarked;

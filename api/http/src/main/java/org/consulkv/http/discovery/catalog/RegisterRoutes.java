@@ -1,0 +1,96 @@
+package org.consulkv.http.discovery.catalog;
+
+import java.util.Optional;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.RegisterBody;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.format.text.GoNumberParser;
+import org.consulkv.state.catalog.CatalogCommand;
+
+/// The writes of `/v1/catalog`.
+public record RegisterRoutes(String datacenter) {
+
+  public void addTo(Routes routes) {
+    routes
+        .at("/v1/catalog/register")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+        .describe(
+            "registerInCatalog", "Write a node, a service and checks to the catalog", ApiType.BOOL)
+        .documentsBody(ApiType.REGISTRATION)
+        .with(Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/catalog/deregister")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+        .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
+        .documentsBody(ApiType.DEREGISTRATION)
+        .with(Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/catalog/maintenance/{node}")
+        .with(Route.Trait.LONG_RUNNING)
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
+        .describe(
+            "setCatalogMaintenance",
+            "Enable or disable maintenance mode for any node or instance",
+            ApiType.BOOL)
+        .takes(Parameter.ENABLE, Parameter.REASON, Parameter.SERVICE_MAINTENANCE)
+        .with(Route.Trait.REFUSES_NAMESPACES);
+  }
+
+  /// The parameter `enable` of the endpoints for maintenance mode.
+  public static boolean enable(ApiRequest request) {
+    Optional<String> enable = request.query().value(Parameter.ENABLE);
+    if (enable.isEmpty()) {
+      throw ApiRequest.badRequest("Missing value for enable");
+    }
+    try {
+      return GoNumberParser.bool("enable", enable.get());
+    } catch (ApiException e) {
+      throw ApiRequest.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
+    }
+  }
+
+  private void maintain(ApiRequest request) {
+    Optional<String> service = request.query().value(Parameter.SERVICE_MAINTENANCE);
+    if (service.filter(String::isEmpty).isPresent()) {
+      throw ApiRequest.badRequest("Missing service ID"); // must not take the whole node out
+    }
+    var change =
+        new Maintenance.Switch(
+            request.restText(),
+            service.orElse(""),
+            enable(request),
+            request.query().first(Parameter.REASON));
+    request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
+  }
+
+  private void register(ApiRequest request) {
+    write(
+        request, bytes -> RegisterBody.register(JsonObject.of(JsonReader.read(bytes)), datacenter));
+  }
+
+  private void deregister(ApiRequest request) {
+    write(request, bytes -> RegisterBody.deregister(JsonObject.of(JsonReader.read(bytes))));
+  }
+
+  private <C extends CatalogCommand> void write(
+      ApiRequest request, ApiRequest.BodyReader<RegisterBody<C>> reader) {
+    request.decode(
+        reader,
+        body -> {
+          var change = new CatalogWrites.Change(body.command(), false);
+          request.caller().audit().concerns(change::resources); // also if it is forwarded
+          request.addressTo(body.datacenter());
+          request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
+        });
+  }
+}

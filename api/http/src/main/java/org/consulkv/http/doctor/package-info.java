@@ -1,6 +1,0 @@
-/// The findings of `consul doctor` and of the web interface: [Examination] collects facts,
-/// [Diagnosis] judges them, and [FindingsRoute] returns the [Report].
-@NullMarked
-package org.consulkv.http.doctor;
-
-import org.jspecify.annotations.NullMarked;

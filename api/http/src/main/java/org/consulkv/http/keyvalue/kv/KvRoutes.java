@@ -1,0 +1,455 @@
+package org.consulkv.http.keyvalue.kv;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.http.stream.ChangeFeeds;
+import org.consulkv.http.stream.Presences;
+import org.consulkv.http.stream.RowPolls;
+import org.consulkv.ports.Clock;
+import org.consulkv.routing.router.Cluster;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.format.text.GoNumberParser;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.keyvalue.kv.KvListPage;
+import org.consulkv.server.keyvalue.kv.KvPage;
+import org.consulkv.server.keyvalue.kv.KvPermissions;
+import org.consulkv.server.keyvalue.kv.KvReads;
+import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.server.keyvalue.kv.PrefixHistory;
+import org.consulkv.server.keyvalue.kv.RollbackPreview;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvOutcome;
+
+/// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history`, `/v1/kv-rollback` and
+/// `/v1/kv-purge`.
+public final class KvRoutes {
+  /// Denies a request before its required parameter is checked.
+  private static final Guard ROLLBACK =
+      Guard.of(
+          "key:write",
+          request ->
+              KvPermissions.write(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
+
+  private static final Guard PREVIEW =
+      Guard.of(
+          "key:read",
+          request ->
+              KvPermissions.read(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
+
+  /// Denies a request before its body is parsed. The operation authorizes the checks.
+  private static final Guard BIND =
+      Guard.of("key:write", request -> KvPermissions.write(new Key(request.rest()), false));
+
+  /// A presence request must not wait for its turn, or stay open, without the permission.
+  private static final Guard HEARTBEAT =
+      Guard.of(
+          "key:write",
+          request ->
+              request.query().has(Parameter.PRESENCE)
+                  ? KvPermissions.write(new Key(request.rest()), false)
+                  : Permission.NONE);
+
+  private final ReadHandler reading;
+  private final Clock clock;
+  private final ChangeFeeds changes;
+  private final KeyPresences presences;
+
+  /// @param clock the one that dates changes, for ages such as `at=5m`
+  public KvRoutes(ReadHandler reading, Cluster cluster, Clock clock) {
+    presences = new KeyPresences(cluster);
+    this.clock = clock;
+    changes = new ChangeFeeds(reading);
+    this.reading = reading;
+  }
+
+  /// @param maxValueBytes `limits.kv_max_value_size`
+  public void addTo(Routes routes, long maxValueBytes) {
+    new KvSyncRoutes(maxValueBytes).addTo(routes);
+    List.of(
+            routes
+                .preferred("/v1/kv/{key}")
+                .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED)
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
+                .describe(
+                    "readKey",
+                    "Read a key, or the keys below a prefix",
+                    ApiType.KV_ENTRY.list().or(ApiType.STRING.list(), ApiType.KV_COUNT),
+                    ApiType.TEXT)
+                .takes(
+                    Parameter.RECURSE,
+                    Parameter.KEYS,
+                    Parameter.RAW,
+                    Parameter.SEPARATOR,
+                    Parameter.SEPERATOR,
+                    Parameter.DETAILS,
+                    Parameter.AT,
+                    Parameter.LIMIT_KEYS,
+                    Parameter.CURSOR,
+                    Parameter.COUNT,
+                    Parameter.DEPTH,
+                    Parameter.FILTER_KEYS,
+                    Parameter.PASSING_KEY)
+                .documentsHeader("X-Consul-Next-Cursor")
+                .documentsPermission("key:read")
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::put, maxValueBytes)
+                .describe("writeKey", "Write a key", ApiType.BOOL)
+                .takes(
+                    Parameter.FLAGS,
+                    Parameter.CAS,
+                    Parameter.ACQUIRE,
+                    Parameter.RELEASE,
+                    Parameter.TTL,
+                    Parameter.DETAILS)
+                .takes(KvParameters.BINDING)
+                .documentsBody(ApiType.BYTES)
+                .documentsHeader("X-Consul-Fence")
+                .documentsPermission("key:write")
+                .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::delete)
+                .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
+                .takes(Parameter.RECURSE, Parameter.CAS)
+                .documentsPermission("key:write"),
+            routes
+                .at("/v1/kv-health/{key}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::health)
+                .describe(
+                    "readKeyHealth",
+                    "Read the health of a key, or of the keys below a prefix",
+                    ApiType.KEY_HEALTH.list().or(ApiType.KV_COUNT))
+                .takes(
+                    Parameter.RECURSE,
+                    Parameter.PASSING_KEY,
+                    Parameter.FILTER,
+                    Parameter.LIMIT,
+                    Parameter.CURSOR,
+                    Parameter.COUNT,
+                    Parameter.DEPTH,
+                    Parameter.SEPARATOR_HEALTH,
+                    Parameter.SEPERATOR_HEALTH)
+                .documentsHeader("X-Consul-Next-Cursor")
+                .documentsPermission("key:read")
+                .on("PUT", BIND, KvRoutes::bind)
+                .describe(
+                    "bindKey",
+                    "Replace the checks of a key with those in the body, or else in the parameters",
+                    ApiType.BOOL)
+                .takes(KvParameters.BINDING)
+                .documentsBody(ApiType.KV_BINDING)
+                .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::unbind)
+                .describe("unbindKey", "Remove the checks of a key", ApiType.BOOL)
+                .documentsPermission("key:write"),
+            routes
+                .at("/v1/kv-heartbeat/{key}")
+                .with(Route.Trait.HEARTBEAT, Route.Trait.PRESENCE)
+                .on("PUT", HEARTBEAT, this::heartbeat)
+                .describe(
+                    "sendKeyHeartbeat",
+                    "Set the status of a key's TTL check, and restart its TTL",
+                    ApiType.BOOL)
+                .takes(Parameter.STATUS, Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
+                .documentsPermission("key:write"),
+            routes
+                .at("/v1/kv-renew/{key}")
+                .with(Route.Trait.HEARTBEAT)
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::renew)
+                .describe("renewKey", "Renew a key's TTL", ApiType.BOOL)
+                .takes(Parameter.TTL)
+                .documentsPermission("key:write"),
+            routes
+                .at("/v1/kv-history/{key}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::history)
+                .describe(
+                    "listKeyVersions",
+                    "List the versions of a key, or the changes below a prefix",
+                    ApiType.KV_VERSION.list())
+                .takes(Parameter.LIMIT, Parameter.RECURSE)
+                .documentsPermission("key:read"),
+            routes
+                .at("/v1/kv-rollback/{key}")
+                .on("GET", PREVIEW, this::preview)
+                .describe(
+                    "previewRollback",
+                    "Show what a rollback would change",
+                    ApiType.KV_ROLLBACK_PREVIEW)
+                .takes(
+                    Parameter.STALE, Parameter.CONSISTENT, Parameter.AT_ROLLBACK, Parameter.RECURSE)
+                .on("PUT", ROLLBACK, this::rollback)
+                .describe(
+                    "rollBackKey",
+                    "Restore a key or a prefix from the history",
+                    ApiType.KV_ROLLBACK)
+                .takes(Parameter.AT_ROLLBACK, Parameter.RECURSE, Parameter.CAS_ROLLBACK),
+            routes
+                .at("/v1/kv-purge/{key}")
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::purge)
+                .describe(
+                    "purgeKey",
+                    "Erase the previous values of a key from the history and from streams",
+                    ApiType.BOOL)
+                .documentsPermission("key:write", "operator:write"))
+        .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
+  }
+
+  private void get(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    Key key = new Key(request.rest());
+    QueryString query = request.query();
+    boolean passing = KvParameters.passing(query);
+    if (passing) { // as in Consul, `?cached` has no effect on other reads of keys
+      options = reading.cached(request, options, key);
+    }
+    if (query.isEmpty()) {
+      reading.answer(request, options, new KvReads.Get(key), KvFormats.ENTRY);
+    } else if (ChangeFeeds.isPoll(request) && passing) {
+      RowPolls.ofPassingKeys(reading, request, options);
+    } else if (ChangeFeeds.isPoll(request)) {
+      changes.answer(request, options);
+    } else if (query.has(Parameter.KEYS) || query.has(Parameter.RECURSE)) {
+      list(request, options, key);
+    } else if (query.has(Parameter.DETAILS)) {
+      KvParameters.refuseConflict(query, Parameter.DETAILS, Parameter.RAW, Parameter.AT);
+      reading.answer(
+          request, options, new KvReads.GetDetails(key, passing), new KvFormats.Page(true));
+    } else {
+      reading.answer(
+          request,
+          options,
+          query.has(Parameter.AT)
+              ? new KvReads.GetPast(key, KvParameters.point(query, clock))
+              : new KvReads.Get(key, passing),
+          query.has(Parameter.RAW) ? KvFormats.RAW : KvFormats.ENTRY);
+    }
+  }
+
+  private void list(ApiRequest request, ReadOptions options, Key prefix) {
+    QueryString query = request.query();
+    boolean hasPrefix = !prefix.encoded().isEmpty();
+    if (KvParameters.hasListOptions(query)) {
+      var page =
+          new KvListPage(KvParameters.listOptions(prefix, query, separator(query), false, clock));
+      reading.answer(request, options, page, new KvFormats.Page(hasPrefix));
+    } else if (query.has(Parameter.KEYS)) {
+      var keys = new KvReads.Keys(prefix, separator(query));
+      reading.answer(request, options, keys, hasPrefix ? KvFormats.KEYS : KvFormats.ALL_KEYS);
+    } else {
+      reading.answer(request, options, new KvReads.Entries(prefix), KvFormats.ENTRIES);
+    }
+  }
+
+  private void health(ApiRequest request) {
+    QueryString query = request.query();
+    Key key = new Key(request.rest());
+    refuseUnsupported(query, "at", "keys", "raw");
+    Read<KvPage> read;
+    if (query.has(Parameter.RECURSE)) {
+      read = new KvListPage(KvParameters.listOptions(key, query, separator(query), true, clock));
+    } else {
+      refuseUnsupported(query, "filter", "limit", "cursor", "count", "depth");
+      read = new KvReads.GetHealth(key, KvParameters.passing(query));
+    }
+    reading.answer(request, read, new KvFormats.Page(true));
+  }
+
+  /// Reads `?separator`. Old clients send the misspelled `?seperator`.
+  private static Optional<Bytes> separator(QueryString query) {
+    String separator = query.first(Parameter.SEPARATOR);
+    if (separator.isEmpty()) {
+      separator = query.first(Parameter.SEPERATOR);
+    }
+    return separator.isEmpty() ? Optional.empty() : Optional.of(Bytes.utf8(separator));
+  }
+
+  /// Reports a missing name before errors in the parameters, as Consul does.
+  private static Key required(ApiRequest request) {
+    if (request.rest().isEmpty()) {
+      throw ApiRequest.badRequest("Missing key name");
+    }
+    return new Key(request.rest());
+  }
+
+  private static void put(ApiRequest request) {
+    QueryString query = request.query();
+    checkReadParameters(request);
+    Key key = required(request);
+    KvParameters.refuseConflict(query, Parameter.CAS, Parameter.ACQUIRE, Parameter.RELEASE);
+    long flags =
+        query.value(Parameter.FLAGS).map(text -> GoNumberParser.unsigned("flags", text)).orElse(0L);
+    Optional<Long> cas =
+        query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
+    Duration ttl = KvParameters.ttl(query);
+    Bytes value = Bytes.owning(request.rawBody("kv_max_value_size"));
+    KvCommand.ValueWrite write;
+    if (cas.isPresent()) {
+      write = new KvCommand.CompareAndSet(key, value, flags, cas.get());
+    } else if (query.has(Parameter.ACQUIRE)) {
+      write = new KvCommand.Lock(key, value, flags, query.first(Parameter.ACQUIRE));
+    } else if (query.has(Parameter.RELEASE)) {
+      write = new KvCommand.Unlock(key, value, flags, query.first(Parameter.RELEASE));
+    } else {
+      write = new KvCommand.Set(key, value, flags);
+    }
+    boolean reportsFence = !ttl.isZero() || query.has(Parameter.DETAILS);
+    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(request));
+    request.run(put, outcome -> answerPut(request, outcome));
+  }
+
+  private static void answerPut(ApiRequest request, KvOutcome outcome) {
+    Response reply = request.reply(200);
+    if (outcome instanceof KvOutcome.Acquired(long fence)) {
+      reply.header(Headers.FENCE, fence);
+    }
+    request.json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
+  }
+
+  private static void bind(ApiRequest request) {
+    refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse", "ttl", "flags");
+    Binding binding = BindingReader.fromParameters(request);
+    if ((binding == null) == (request.rawBody().length == 0)) {
+      throw ApiRequest.badRequest("Give the checks either in the body or as parameters");
+    }
+    Consumer<Binding> bind = it -> answer(request, new KvWrites.Bind(new Key(request.rest()), it));
+    if (binding == null) {
+      request.decode(
+          body -> BindingReader.fromJson(request, JsonObject.of(JsonReader.read(body))), bind);
+    } else {
+      bind.accept(binding);
+    }
+  }
+
+  private static void unbind(ApiRequest request) {
+    refuseUnsupported(request.query(), "cas", "recurse", "filter", "passing");
+    refuseBinding(request.query());
+    answer(request, new KvWrites.Bind(new Key(request.rest()), Binding.NONE));
+  }
+
+  static void refuseBinding(QueryString query) {
+    for (Parameter parameter : KvParameters.BINDING) {
+      refuseUnsupported(query, parameter.key());
+    }
+  }
+
+  private void heartbeat(ApiRequest request) {
+    QueryString query = request.query();
+    refuseBinding(query);
+    refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
+    String status = query.value(Parameter.STATUS).orElse("passing");
+    Key key = new Key(request.rest());
+    var heartbeat = new KeyCheckOperations.Heartbeat(key, status, query.first(Parameter.NOTE));
+    if (!Presences.isRequestedBy(request)) {
+      request.run(heartbeat, _ -> request.json(json -> json.writeBoolean(true)));
+      return;
+    }
+    presences.open(request, heartbeat);
+  }
+
+  private static void renew(ApiRequest request) {
+    refuseBinding(request.query());
+    refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse");
+    answer(request, new KvWrites.Renew(new Key(request.rest()), KvParameters.ttl(request.query())));
+  }
+
+  private void history(ApiRequest request) {
+    refuseUnsupported(request.query(), "at", "filter", "depth", "cursor", "count", "passing");
+    int limit = KvParameters.positive(request.query(), Parameter.LIMIT, Integer.MAX_VALUE);
+    Key key = new Key(request.rest());
+    if (request.query().has(Parameter.RECURSE)) {
+      reading.answer(request, new PrefixHistory(key, limit), KvFormats.KEY_VERSIONS);
+    } else {
+      reading.answer(request, new KvReads.Versions(key, limit), KvFormats.VERSIONS);
+    }
+  }
+
+  /// Returns the key or prefix of a rollback, and refuses parameters that seem to narrow it.
+  private static Key rollbackScope(ApiRequest request) {
+    Key key = request.query().has(Parameter.RECURSE) ? new Key(request.rest()) : required(request);
+    refuseUnsupported(request.query(), "filter", "depth", "limit", "cursor", "count", "passing");
+    refuseBinding(request.query());
+    return key;
+  }
+
+  private void preview(ApiRequest request) {
+    QueryString query = request.query();
+    Key key = rollbackScope(request);
+    refuseUnsupported(query, "cas", "index");
+    var preview =
+        new RollbackPreview(key, query.has(Parameter.RECURSE), KvParameters.point(query, clock));
+    reading.answer(request, preview, KvFormats.PREVIEW);
+  }
+
+  private void rollback(ApiRequest request) {
+    QueryString query = request.query();
+    Key key = rollbackScope(request);
+    if (query.has(Parameter.CAS) && !query.first(Parameter.CAS).matches("[1-9][0-9]{0,17}")) {
+      throw ApiRequest.badRequest("cas must be the Index of a preview of the rollback");
+    }
+    long cas = query.value(Parameter.CAS).map(Long::parseLong).orElse(0L);
+    request.run(
+        new KvWrites.Rollback(
+            key, query.has(Parameter.RECURSE), KvParameters.point(query, clock), cas),
+        restored ->
+            request.json(json -> {
+              json.writeStartObject();
+              json.writeNumberField("Written", restored.written());
+              json.writeNumberField("Deleted", restored.deleted());
+              json.writeEndObject();
+            }));
+  }
+
+  private static void purge(ApiRequest request) {
+    refuseUnsupported(request.query(), "recurse", "cas", "at", "limit", "filter");
+    answer(request, new KvWrites.Purge(new Key(request.rest())));
+  }
+
+  /// Refuses parameters of other requests from which a client could expect another effect.
+  static void refuseUnsupported(QueryString query, String... names) {
+    for (String name : names) {
+      if (query.has(name)) {
+        throw ApiRequest.badRequest("This request does not support the parameter " + name);
+      }
+    }
+  }
+
+  private static void delete(ApiRequest request) {
+    QueryString query = request.query();
+    checkReadParameters(request);
+    Key key = new Key(request.rest());
+    KvParameters.refuseConflict(query, Parameter.RECURSE, Parameter.CAS);
+    refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at", "passing");
+    Optional<Long> cas =
+        query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
+    answer(
+        request,
+        cas.isPresent()
+            ? new KvWrites.DeleteCas(key, cas.get())
+            : new KvWrites.Delete(key, query.has(Parameter.RECURSE)));
+  }
+
+  /// Checks the parameters of reads. Writes do not use them, but refuse malformed ones as Consul
+  /// does.
+  private static void checkReadParameters(ApiRequest request) {
+    var _ = ReadOptions.of(request);
+  }
+
+  private static void answer(ApiRequest request, Action<Boolean> write) {
+    request.run(write, done -> request.json(json -> json.writeBoolean(done)));
+  }
+}

@@ -1,0 +1,58 @@
+package org.consulkv.http.keyvalue.kv;
+
+import java.util.OptionalLong;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.keyvalue.kv.KvSync;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvOutcome;
+
+/// `/v1/kv-sync/:prefix`. The body is streamed, so agents that forward it do not hold it.
+///
+/// @param maxValueBytes `limits.kv_max_value_size`
+record KvSyncRoutes(long maxValueBytes) {
+  private static final JsonMapping<KvOutcome.Synced> SYNCED =
+      JsonMapping.of(KvOutcome.Synced.class).field("Index").field("Written").field("Deleted");
+
+  void addTo(Routes routes) {
+    routes
+        .at("/v1/kv-sync/{key}")
+        .on("PUT", Guard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
+        .describe("syncKeys", "Write and delete keys below a prefix atomically", ApiType.KV_SYNCED)
+        .takes(Parameter.CAS_SYNC, Parameter.MESSAGE)
+        .documentsBody(ApiType.KV_SYNC)
+        .with(Route.Trait.STREAMS_BODY, Route.Trait.REFUSES_NAMESPACES);
+  }
+
+  private static OptionalLong cas(QueryString query) {
+    try {
+      return query.has(Parameter.CAS_SYNC)
+          ? OptionalLong.of(Long.parseUnsignedLong(query.first(Parameter.CAS_SYNC)))
+          : OptionalLong.empty();
+    } catch (NumberFormatException _) {
+      throw ApiRequest.badRequest("cas must be the X-Consul-Index of a list of the prefix");
+    }
+  }
+
+  private void sync(ApiRequest request) {
+    QueryString query = request.query();
+    KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release", "passing");
+    KvRoutes.refuseBinding(query);
+    OptionalLong cas = cas(query);
+
+    request.respond(
+        new KvSync(
+            new Key(request.rest()),
+            cas,
+            query.first(Parameter.MESSAGE),
+            request.exchange().bodyStream(),
+            maxValueBytes),
+        SYNCED);
+  }
+}

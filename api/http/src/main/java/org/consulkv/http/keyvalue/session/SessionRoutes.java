@@ -1,0 +1,104 @@
+package org.consulkv.http.keyvalue.session;
+
+import java.util.List;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.server.keyvalue.session.SessionJson;
+import org.consulkv.server.keyvalue.session.SessionOperations;
+import org.consulkv.state.session.Session;
+import org.consulkv.telemetry.metrics.SampleMetric;
+
+/// `/v1/session`.
+public record SessionRoutes(ReadHandler reading) {
+  private static final ResponseFormat<List<Session>> LIST =
+      ResponseFormat.json(SessionJson.SESSION.list()::write);
+
+  public void addTo(Routes routes) {
+    List.of(
+            routes
+                .at("/v1/session/create")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::create)
+                .describe("createSession", "Create a session", ApiType.CREATED)
+                .documentsBody(ApiType.SESSION),
+            routes
+                .at("/v1/session/destroy/{id}")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy)
+                .describe("destroySession", "End a session", ApiType.BOOL),
+            routes
+                .at("/v1/session/renew/{id}")
+                .with(Route.Trait.HEARTBEAT)
+                .timedAs(SampleMetric.SESSION_RENEW)
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew)
+                .describe("renewSession", "Renew a session", ApiType.SESSION.list()),
+            routes
+                .at("/v1/session/info/{id}")
+                .onBlockingGet(Guard.FILTERED, this::info)
+                .describe("readSession", "Read a session", ApiType.SESSION.list()),
+            routes
+                .at("/v1/session/node/{node}")
+                .onBlockingGet(Guard.FILTERED, this::node)
+                .describe(
+                    "listNodeSessions", "List the sessions of a node", ApiType.SESSION.list()),
+            routes
+                .at("/v1/session/list")
+                .onBlockingGet(Guard.FILTERED, this::list)
+                .describe("listSessions", "List all sessions", ApiType.SESSION.list()))
+        .forEach(
+            route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REFUSES_NAMESPACES));
+  }
+
+  private void create(ApiRequest request) {
+    request.decode(
+        bytes -> new SessionOperations.Create(SessionJson.request(bytes, request.nodeName())),
+        create ->
+            request.run(
+                create,
+                id -> request.json(json -> JsonTypes.TEXT.inside("ID").write(json, id.text()))));
+  }
+
+  private void destroy(ApiRequest request) {
+    request.run(
+        new SessionOperations.Destroy(required(request, "Missing session")),
+        _ -> request.json(json -> json.writeBoolean(true)));
+  }
+
+  private void renew(ApiRequest request) {
+    request.run(
+        new SessionOperations.Renew(required(request, "Missing session")),
+        session -> request.json(json -> SessionJson.SESSION.list().write(json, List.of(session))));
+  }
+
+  private void info(ApiRequest request) {
+    reading.answer(
+        request,
+        reading.options(request),
+        new SessionOperations.Get(required(request, "Missing session")),
+        LIST);
+  }
+
+  private void node(ApiRequest request) {
+    reading.answer(
+        request,
+        reading.options(request),
+        new SessionOperations.OfNode(required(request, "Missing node name")),
+        LIST);
+  }
+
+  private void list(ApiRequest request) {
+    reading.answer(request, new SessionOperations.All(), LIST);
+  }
+
+  private static String required(ApiRequest request, String error) {
+    String rest = request.restText();
+    if (rest.isEmpty()) {
+      throw ApiRequest.badRequest(error);
+    }
+    return rest;
+  }
+}

@@ -1,0 +1,5 @@
+/// `/v1/session`.
+@NullMarked
+package org.consulkv.http.keyvalue.session;
+
+import org.jspecify.annotations.NullMarked;

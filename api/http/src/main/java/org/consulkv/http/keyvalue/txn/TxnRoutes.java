@@ -1,0 +1,131 @@
+package org.consulkv.http.keyvalue.txn;
+
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.consulkv.http.keyvalue.kv.BindingReader;
+import org.consulkv.http.keyvalue.kv.KvParameters;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.keyvalue.txn.TxnBody;
+import org.consulkv.server.keyvalue.txn.TxnJson;
+import org.consulkv.server.keyvalue.txn.TxnOperations;
+import org.consulkv.server.keyvalue.txn.TxnResult;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.telemetry.metrics.Metrics.Sample;
+
+/// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of
+/// reads.
+public final class TxnRoutes {
+  /// The index of a read-only transaction does not belong to a key, so clients cannot block on it.
+  private static final long NO_INDEX = 1;
+
+  private final ReadHandler reading;
+
+  private final String datacenter;
+  private final long maxValueBytes;
+  private final int maxOperations;
+  private final Sample readTime;
+
+  public TxnRoutes(
+      ReadHandler reading,
+      String datacenter,
+      long maxValueBytes,
+      int maxOperations,
+      Sample readTime) {
+    this.readTime = readTime;
+    this.reading = reading;
+
+    this.datacenter = datacenter;
+    this.maxValueBytes = maxValueBytes;
+    this.maxOperations = maxOperations;
+  }
+
+  /// @param maxBodyBytes `limits.txn_max_req_len`
+  public void addTo(Routes routes, long maxBodyBytes) {
+    routes
+        .at("/v1/txn")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
+        .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
+        .takes(Parameter.DETAILS, Parameter.STALE, Parameter.CONSISTENT)
+        .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))
+        .documentsStatus(409);
+  }
+
+  private void put(ApiRequest request) {
+    int length = request.rawBody("txn_max_req_len").length;
+    var reader = new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations);
+    boolean details = request.query().has(Parameter.DETAILS);
+    request.decode(
+        "Failed to parse body: ",
+        body -> reader.read(JsonReader.read(body, TxnBody.maxValues(length)), details),
+        transaction -> {
+          if (transaction.readOnly()) {
+            read(request, transaction);
+          } else {
+            write(request, transaction, length);
+          }
+        });
+  }
+
+  private static void write(ApiRequest request, TxnCommand transaction, long requestBytes) {
+    request.run(
+        new TxnOperations.MayExceed(HttpLimits.WHOLE_ANSWER_BYTES, transaction, requestBytes),
+        isLong -> {
+          if (isLong) {
+            Response.requireRoom(request.callerId());
+            if (request.exchange().returnForStreaming()) {
+              return;
+            }
+          }
+          request.run(
+              new TxnOperations.Run(transaction),
+              result ->
+                  request.json(
+                      reply(request, result),
+                      TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
+                      json -> TxnJson.written(json, result)));
+        });
+  }
+
+  private void read(ApiRequest request, TxnCommand transaction) {
+    long startNanos = System.nanoTime();
+    ReadOptions options = reading.options(request);
+    BiConsumer<TxnResult, ReadOptions> answer =
+        (result, answered) -> {
+          readTime.record(System.nanoTime() - startNanos);
+          request.json(
+              reading.leaderHeaders(reply(request, result), answered).readOnly(),
+              TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
+              json -> TxnJson.read(json, result, NO_INDEX));
+        };
+
+    reading.run(request, options, new TxnOperations.Run(transaction), answer);
+  }
+
+  private static Response reply(ApiRequest request, TxnResult result) {
+    return request.reply(result.isCommitted() ? 200 : 409);
+  }
+
+  private record Extensions(ApiRequest request) implements TxnBody.Extensions {
+    @Override
+    public Duration ttl(String text) {
+      return KvParameters.ttl("TTL", text);
+    }
+
+    @Override
+    public Binding binding(JsonObject fields) throws JsonDecodeException {
+      return BindingReader.fromJson(request, fields);
+    }
+  }
+}

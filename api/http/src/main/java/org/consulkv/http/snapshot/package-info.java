@@ -1,5 +1,0 @@
-/// `/v1/snapshot`.
-@NullMarked
-package org.consulkv.http.snapshot;
-
-import org.jspecify.annotations.NullMarked;

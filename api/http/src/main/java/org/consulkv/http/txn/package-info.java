@@ -1,5 +1,0 @@
-/// `/v1/txn`.
-@NullMarked
-package org.consulkv.http.txn;
-
-import org.jspecify.annotations.NullMarked;

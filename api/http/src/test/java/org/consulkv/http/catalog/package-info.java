@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.http.catalog;
-
-import org.jspecify.annotations.NullMarked;

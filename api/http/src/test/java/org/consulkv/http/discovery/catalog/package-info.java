@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.http.discovery.catalog;
+
+import org.jspecify.annotations.NullMarked;

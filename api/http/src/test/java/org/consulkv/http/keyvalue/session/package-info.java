@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.http.keyvalue.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.http.session;
-
-import org.jspecify.annotations.NullMarked;
