@@ -1,7 +1,7 @@
 package org.consulkv.cli.acl;
 
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.services.HclReader;
 
 /// The commands for access control by name.
 public final class AclCommands {

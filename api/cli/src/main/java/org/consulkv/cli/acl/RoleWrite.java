@@ -1,11 +1,11 @@
 package org.consulkv.cli.acl;
 
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.services.HclReader;
 import org.jspecify.annotations.Nullable;
 
 /// `consul acl role create` and `update`.

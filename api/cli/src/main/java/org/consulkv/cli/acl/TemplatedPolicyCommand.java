@@ -1,7 +1,6 @@
 package org.consulkv.cli.acl;
 
 import java.util.List;
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
@@ -12,6 +11,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.cli.services.HclReader;
 import org.jspecify.annotations.Nullable;
 
 /// `consul acl templated-policy list`, `read` and `preview`.

@@ -1,12 +1,12 @@
 package org.consulkv.cli.acl;
 
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.services.HclReader;
 
 /// `consul acl token create`.
 public final class TokenCreate extends AclWriteCommand {

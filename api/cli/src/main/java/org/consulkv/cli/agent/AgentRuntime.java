@@ -3,9 +3,9 @@ package org.consulkv.cli.agent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.operator.StoppedServer;
+import org.consulkv.cli.services.HclReader;
 import org.consulkv.cli.snapshot.StateReader;
 
 /// The parts of the agent that some commands need in this process, such as starting an agent or

@@ -6,7 +6,7 @@ import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 
 /// Parses flags with `key=value` pairs, and adds them to requests.
-final class NodeMeta {
+public final class NodeMeta {
   private NodeMeta() {}
 
   static void add(Request request, Flag flag) {
@@ -17,7 +17,7 @@ final class NodeMeta {
   }
 
   /// Returns the position of the first `=`.
-  static int separator(String pair, Flag flag) {
+  public static int separator(String pair, Flag flag) {
     int equals = pair.indexOf('=');
     if (equals < 0) {
       throw new CommandError(

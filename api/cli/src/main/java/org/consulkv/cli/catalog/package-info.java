@@ -1,4 +1,4 @@
-/// `consul catalog`, `services` and `maint`.
+/// `consul catalog`.
 @NullMarked
 package org.consulkv.cli.catalog;
 

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.catalog.ServiceRegistration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
@@ -18,6 +17,7 @@ import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.demo.Topology.Node;
 import org.consulkv.cli.demo.Topology.Role;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.services.ServiceRegistration;
 
 /// Brings up the cluster of the demo, causes faults in it, and describes their effect.
 ///

@@ -4,7 +4,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.cli.catalog.ServiceRegistration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
@@ -17,6 +16,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.process.Presence;
+import org.consulkv.cli.services.ServiceRegistration;
 
 /// `consul demo serve`. One process serves and holds the presence, so that a crash leaves a
 /// critical instance to look at. `consul services run` would deregister it.

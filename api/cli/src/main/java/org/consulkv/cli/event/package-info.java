@@ -1,4 +1,4 @@
-/// Commands that use gossip: `consul event`, `rtt` and `keyring`.
+/// `consul event`.
 @NullMarked
 package org.consulkv.cli.event;
 

@@ -1,7 +1,6 @@
 package org.consulkv.mesh.cli;
 
 import java.util.List;
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
@@ -13,6 +12,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.services.HclReader;
 
 /// `consul config delete`.
 public final class ConfigDelete extends ClientCommand {

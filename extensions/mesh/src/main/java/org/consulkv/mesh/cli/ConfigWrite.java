@@ -3,7 +3,6 @@ package org.consulkv.mesh.cli;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
@@ -19,6 +18,7 @@ import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
+import org.consulkv.cli.services.HclReader;
 
 /// `consul config write`.
 public final class ConfigWrite extends ClientCommand {

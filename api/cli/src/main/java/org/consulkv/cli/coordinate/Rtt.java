@@ -1,4 +1,4 @@
-package org.consulkv.cli.event;
+package org.consulkv.cli.coordinate;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package org.consulkv.cli.agent;
+package org.consulkv.cli.troubleshoot;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,8 @@
-package org.consulkv.cli.catalog;
+package org.consulkv.cli.services;
 
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.catalog.NodeMeta;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;

@@ -1,4 +1,4 @@
-package org.consulkv.cli.catalog;
+package org.consulkv.cli.services;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

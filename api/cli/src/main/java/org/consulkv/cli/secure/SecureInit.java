@@ -1,9 +1,10 @@
-package org.consulkv.cli.agent;
+package org.consulkv.cli.secure;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;

@@ -1,4 +1,4 @@
-package org.consulkv.cli.event;
+package org.consulkv.cli.keyring;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;

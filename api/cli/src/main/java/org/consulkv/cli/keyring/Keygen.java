@@ -1,4 +1,4 @@
-package org.consulkv.cli.agent;
+package org.consulkv.cli.keyring;
 
 import java.security.SecureRandom;
 import java.util.Base64;

@@ -1,0 +1,5 @@
+/// `consul troubleshoot`.
+@NullMarked
+package org.consulkv.cli.troubleshoot;
+
+import org.jspecify.annotations.NullMarked;

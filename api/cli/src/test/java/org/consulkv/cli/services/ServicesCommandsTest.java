@@ -1,0 +1,102 @@
+package org.consulkv.cli.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.consulkv.cli.CliRunner;
+import org.consulkv.cli.FakeAgent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServicesCommandsTest {
+  private final FakeAgent agent = new FakeAgent();
+  private final CliRunner shell = CliRunner.of(agent);
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  @Test
+  void registersServicesFromFlagsAndFiles(@TempDir Path folder) throws IOException {
+    agent.on("PUT /v1/agent/service/register", 200, "");
+    assertThat(shell.run("services", "register", "-name=web", "-port=80", "-meta=a=b")).isZero();
+    assertThat(shell.out()).isEqualTo("Registered service: web\n");
+    Path file =
+        Files.writeString(
+            folder.resolve("db.json"),
+            "{\"service\":{\"name\":\"db\",\"enable_tag_override\":true,\"meta\":{\"a_b\":\"c\"}}}");
+    assertThat(shell.run("services", "register", file.toString())).isZero();
+    assertThat(agent.requests())
+        .containsExactly(
+            "PUT /v1/agent/service/register"
+                + " {\"Name\":\"web\",\"Port\":80,\"Meta\":{\"a\":\"b\"}}",
+            "PUT /v1/agent/service/register"
+                + " {\"Name\":\"db\",\"EnableTagOverride\":true,\"Meta\":{\"a_b\":\"c\"}}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.1, 10.0.0.1, 80",
+    "10.0.0.1:7, 10.0.0.1, 7",
+    "db.example:7, db.example, 7",
+    "fd00::1, fd00::1, 80",
+    "[fd00::1], fd00::1, 80",
+    "[fd00::1]:7, fd00::1, 7"
+  })
+  void registersTaggedAddressesWithAnOptionalPort(String text, String address, int port) {
+    agent.on("PUT /v1/agent/service/register", 200, "");
+    assertThat(
+            shell.run("services", "register", "-name=a", "-port=80", "-tagged-address=lan=" + text))
+        .isZero();
+    assertThat(agent.requests().getLast())
+        .contains("{\"lan\":{\"Address\":\"" + address + "\",\"Port\":" + port + "}}");
+  }
+
+  @Test
+  void refusesATaggedAddressWithAnInvalidPort() {
+    for (String port : new String[] {"x", "", "-1", "65536"}) {
+      assertThat(
+              shell.run("services", "register", "-name=a", "-tagged-address=lan=10.0.0.1:" + port))
+          .isEqualTo(1);
+      assertThat(shell.err())
+          .startsWith("invalid value \"lan=10.0.0.1:" + port + "\" for flag -tagged-address: ");
+    }
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void sendsThePortOfAServiceUnchanged() {
+    agent.on("PUT /v1/agent/service/register", 200, "");
+    for (String port : new String[] {"-1", "65536", "4294967376"}) {
+      assertThat(shell.run("services", "register", "-name=a", "-port=" + port)).isZero();
+      assertThat(agent.requests().getLast()).contains("\"Port\":" + port + "}");
+    }
+  }
+
+  @Test
+  void readsFilesInHclLikeAnAgent(@TempDir Path folder) throws IOException {
+    agent.on("PUT /v1/agent/service/register", 200, "");
+    Path file = Files.writeString(folder.resolve("db.hcl"), "db");
+    assertThat(shell.run("services", "register", file.toString())).isZero();
+    assertThat(agent.requests())
+        .containsExactly("PUT /v1/agent/service/register {\"Name\":\"db\"}");
+  }
+
+  @Test
+  void enablesMaintenanceMode() {
+    agent
+        .on("PUT /v1/agent/maintenance?enable=true&reason=disks", 200, "")
+        .on("GET /v1/agent/self", 200, "{\"Config\":{\"NodeName\":\"n\"}}")
+        .on("GET /v1/agent/checks", 200, "{\"_node_maintenance\":{\"Notes\":\"disks\"}}");
+    assertThat(shell.run("maint", "-enable", "-reason=disks")).isZero();
+    assertThat(shell.out()).isEqualTo("Node maintenance is now enabled\n");
+    assertThat(shell.run("maint")).isZero();
+    assertThat(shell.out()).isEqualTo("Node:\n  Name:   n\n  Reason: disks\n\n");
+  }
+}
