@@ -1,0 +1,81 @@
+package org.consulkv.server;
+
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.cluster.autopilot.Autopilot;
+import org.consulkv.server.cluster.autopilot.AutopilotConfigStore;
+import org.consulkv.server.cluster.autopilot.ReplicaComparison;
+import org.consulkv.server.cluster.condition.ServerConditions;
+import org.consulkv.server.cluster.operator.RaftOperations;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.discovery.membership.AbsentMembers;
+import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.store.Store;
+
+/// Creates the objects of `server.cluster`, and provides those that operations need.
+///
+/// Threading: thread-safe.
+final class ClusterComponents {
+  final AutopilotConfigStore autopilotConfig;
+  final ReplicaComparison replicas;
+  final ServerConditions conditions;
+  final Autopilot autopilot;
+
+  ClusterComponents(
+      ServerDependencies dependencies, EngineComponents engine, AbsentMembers members) {
+    ReplicatedLog<Outcome> log = dependencies.log();
+    Store store = dependencies.store();
+    Clock clock = dependencies.clock();
+    Timers timers = dependencies.timers();
+    ServerConfig config = dependencies.config();
+    ClusterContext context = dependencies.context();
+
+    var snapshots =
+        new SnapshotOperations(
+            log, store, engine.writes, clock, dependencies.random(), context.observer());
+    autopilotConfig =
+        new AutopilotConfigStore(engine.writes, store::snapshot, timers, context.autopilot());
+    replicas =
+        new ReplicaComparison(
+            config.nodeId(),
+            context.pool(),
+            context.calls(),
+            log::status,
+            log.health(),
+            store.checksums(),
+            timers);
+    conditions = ServerConditions.of(config.nodeId(), log, context.pool(), store::snapshot);
+    autopilot =
+        new Autopilot(
+            members,
+            context.membership(),
+            context.calls(),
+            log::status,
+            autopilotConfig::current,
+            new Autopilot.Identity(config.nodeId(), context.cluster(), context.heartbeat()),
+            replicas,
+            conditions,
+            engine.memory::others,
+            clock,
+            timers);
+    var raft =
+        new RaftOperations(
+            log::status,
+            () -> !store.snapshot().isNew(),
+            context.membership(),
+            context.pool(),
+            conditions,
+            autopilot::keepOut);
+
+    engine
+        .capabilities
+        .provide(SnapshotOperations.class, snapshots)
+        .provide(ClusterMembers.class, context.pool())
+        .provide(RaftOperations.class, raft)
+        .provide(Autopilot.class, autopilot)
+        .provide(AutopilotConfigStore.class, autopilotConfig);
+  }
+}

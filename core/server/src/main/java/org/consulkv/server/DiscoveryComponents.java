@@ -1,0 +1,67 @@
+package org.consulkv.server;
+
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
+import org.consulkv.server.discovery.fence.LeaderFences;
+import org.consulkv.server.discovery.membership.AbsentMembers;
+import org.consulkv.server.discovery.membership.Reconciler;
+import org.consulkv.server.discovery.query.PreparedQueries;
+import org.consulkv.server.discovery.removal.Removals;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.security.acl.AclResolver;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.store.Store;
+
+/// Creates the objects of `server.discovery`, and provides those that operations need.
+///
+/// Threading: thread-safe.
+final class DiscoveryComponents {
+  final CoordinateBatcher coordinates;
+  final Removals removals;
+  final AbsentMembers members;
+  final Reconciler reconciler;
+
+  DiscoveryComponents(
+      ServerDependencies dependencies, EngineComponents engine, AclResolver aclResolver) {
+    ReplicatedLog<Outcome> log = dependencies.log();
+    Store store = dependencies.store();
+    Clock clock = dependencies.clock();
+    Timers timers = dependencies.timers();
+    RandomSource random = dependencies.random();
+    ServerConfig config = dependencies.config();
+    ClusterContext context = dependencies.context();
+
+    coordinates = new CoordinateBatcher(engine.writes.automatic(), timers);
+    var queries =
+        new PreparedQueries(
+            store::snapshot,
+            random,
+            aclResolver,
+            engine.blockingQueries.evaluator(),
+            config.thresholds(),
+            config.datacenter());
+    removals = new Removals(store::snapshot, clock, timers, Thread::startVirtualThread);
+    members = new AbsentMembers(context.pool(), store::snapshot, clock, timers);
+    reconciler =
+        new Reconciler(
+            members,
+            removals,
+            engine.writes,
+            store::snapshot,
+            clock,
+            timers,
+            config.nodeName(),
+            config.datacenter(),
+            context.observer());
+
+    engine
+        .capabilities
+        .provide(CoordinateBatcher.class, coordinates)
+        .provide(PreparedQueries.class, queries)
+        .provide(Removals.class, removals)
+        .provide(LeaderFences.class, new LeaderFences(() -> log.status().term(), random));
+  }
+}

@@ -1,0 +1,77 @@
+package org.consulkv.server;
+
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.discovery.removal.Removals;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
+import org.consulkv.server.keyvalue.keycheck.ServerProbes;
+import org.consulkv.server.keyvalue.kv.KvMaintenance;
+import org.consulkv.server.keyvalue.kv.LockDelays;
+import org.consulkv.server.keyvalue.kv.SyncProposer;
+import org.consulkv.server.keyvalue.kv.TombstoneReaper;
+import org.consulkv.server.keyvalue.kv.TombstoneRemoval;
+import org.consulkv.server.keyvalue.session.EndedSessions;
+import org.consulkv.server.keyvalue.session.Sessions;
+import org.consulkv.server.keyvalue.txn.Transactions;
+import org.consulkv.state.store.Store;
+
+/// Creates the objects of `server.keyvalue`, and provides those that operations need.
+///
+/// Threading: thread-safe.
+final class KeyValueComponents {
+  final Sessions sessions;
+  final EndedSessions endedSessions;
+  final TombstoneReaper reaper;
+  final KeyCheckMaintenance keyChecks;
+  final KvMaintenance maintenance;
+  final ServerProbes serverProbes;
+
+  KeyValueComponents(ServerDependencies dependencies, EngineComponents engine, Removals removals) {
+    Store store = dependencies.store();
+    Clock clock = dependencies.clock();
+    Timers timers = dependencies.timers();
+    RandomSource random = dependencies.random();
+    ServerConfig config = dependencies.config();
+    ClusterContext context = dependencies.context();
+    CommandProposer writes = engine.writes;
+
+    var lockDelays = new LockDelays(clock, config.limits().lockDelays());
+    var transactions =
+        new Transactions(
+            writes,
+            store::snapshot,
+            lockDelays,
+            engine.probePermissions,
+            config.limits().txnOperations());
+    sessions =
+        new Sessions(
+            writes, store::snapshot, timers, random, config.sessionTtlMin(), context.observer());
+    endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
+    reaper =
+        new TombstoneReaper(
+            clock,
+            timers,
+            config.tombstoneTtl(),
+            config.tombstoneGranularity(),
+            () -> store.snapshot().index(),
+            new TombstoneRemoval(writes, store::snapshot, dependencies.log()::leads)::reap);
+    var syncs = new SyncProposer(random);
+    keyChecks =
+        new KeyCheckMaintenance(
+            writes, removals, store::snapshot, clock, timers, context.observer());
+    maintenance =
+        new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
+    serverProbes = new ServerProbes(writes, engine.reads, store::snapshot, timers);
+
+    engine
+        .capabilities
+        .provide(LockDelays.class, lockDelays)
+        .provide(Transactions.class, transactions)
+        .provide(Sessions.class, sessions)
+        .provide(SyncProposer.class, syncs)
+        .provide(KeyCheckMaintenance.class, keyChecks);
+  }
+}
