@@ -18,24 +18,29 @@ public final class CatchUpGate {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
   private static final int MAX_RETRIES = 100;
 
-  /// Longer than an election.
-  private static final Duration CONFIRMATION = Duration.ofMillis(1_900);
+  /// The time that an election may take after the election timeout has started it.
+  private static final Duration VOTING_TIME = Duration.ofMillis(100);
 
   private final Server server;
   private final RequestGate gate;
   private final Timers timers;
+
+  /// The wait for a new leader after the known one was lost.
+  private final Duration electionWait;
+
   private volatile boolean opened;
   private volatile boolean degraded;
 
-  private CatchUpGate(Server server, RequestGate gate, Timers timers) {
+  private CatchUpGate(Server server, RequestGate gate, Timers timers, Duration maxElectionTimeout) {
     this.server = server;
     this.gate = gate;
     this.timers = timers;
+    this.electionWait = maxElectionTimeout.plus(VOTING_TIME);
   }
 
   /// Opens the gate as soon as the server has caught up.
-  static void start(Server server, RequestGate gate, Timers timers) {
-    CatchUpGate catchUp = new CatchUpGate(server, gate, timers);
+  static void start(Server server, RequestGate gate, Timers timers, Duration maxElectionTimeout) {
+    CatchUpGate catchUp = new CatchUpGate(server, gate, timers, maxElectionTimeout);
     catchUp.openWithoutLeader(NO_LEADER_TIMEOUT, true);
     catchUp.awaitBarrier(MAX_RETRIES);
     gate.divertWhile(catchUp::diverts);
@@ -58,7 +63,7 @@ public final class CatchUpGate {
               if (leaderless && confirmed) {
                 open();
               } else if (!opened) {
-                openWithoutLeader(leaderless ? CONFIRMATION : NO_LEADER_TIMEOUT, leaderless);
+                openWithoutLeader(leaderless ? electionWait : NO_LEADER_TIMEOUT, leaderless);
               }
             });
   }

@@ -170,7 +170,11 @@ public record ServerNode(
     CompletableFuture<LogTasks> logTasks =
         log.opened()
             .thenApply(_ -> {
-              CatchUpGate.start(server, gate, dependencies.timers());
+              CatchUpGate.start(
+                  server,
+                  gate,
+                  dependencies.timers(),
+                  RatisLogConfig.maxElectionTimeout(config.raft().multiplier()));
               return new LogTasks(
                   joinCluster(config, dependencies, log, server, servers, clusterRpc, rpcMethods),
                   dependencies

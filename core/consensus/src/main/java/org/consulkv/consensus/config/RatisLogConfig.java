@@ -80,6 +80,11 @@ public record RatisLogConfig(
     return 400 + 100 * raftMultiplier;
   }
 
+  /// Returns the longest time that a follower waits for its leader before it starts an election.
+  public static Duration maxElectionTimeout(int raftMultiplier) {
+    return Duration.ofMillis(2L * electionMillis(raftMultiplier));
+  }
+
   /// Returns the time after which an idle leader contacts a follower again. Ratis uses half of the
   /// minimum election timeout.
   public static Duration heartbeatInterval(int raftMultiplier) {

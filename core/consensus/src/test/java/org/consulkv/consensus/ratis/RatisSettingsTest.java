@@ -34,6 +34,15 @@ class RatisSettingsTest {
                 .toLong(TimeUnit.MILLISECONDS));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5, 10})
+  void reportsTheLongestElectionTimeoutThatRatisUses(int multiplier) {
+    assertThat(RatisLogConfig.maxElectionTimeout(multiplier))
+        .hasMillis(
+            RaftServerConfigKeys.Rpc.timeoutMax(settings(multiplier, true))
+                .toLong(TimeUnit.MILLISECONDS));
+  }
+
   private static RaftProperties settings(int multiplier, boolean preVote) {
     var config =
         new RatisLogConfig(
