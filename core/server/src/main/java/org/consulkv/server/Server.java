@@ -245,7 +245,7 @@ public final class Server implements AutoCloseable {
     return engine.capabilities.get(type);
   }
 
-  /// Gives operations an object that the agent creates; see [Capabilities].
+  /// Gives operations an object that the agent creates; see `Capabilities`.
   public <T> void provide(Class<T> type, T object) {
     engine.capabilities.provide(type, object);
   }
