@@ -88,6 +88,20 @@ class ArchitectureTest {
     onlyIn("org.apache.ratis..", "org.consulkv.consensus..");
   }
 
+  /// Its other types are public only because it has several packages.
+  @Test
+  void otherModulesUseOnlyTheEntryPointsOfConsensus() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("org.consulkv.consensus..")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "org\\.consulkv\\.consensus\\."
+                + "(?!config\\.|(peer\\.RaftPeerFilter|storage\\.LogRecovery)\\b)[a-z]+\\..*")
+        .check(CLASSES);
+  }
+
   @Test
   void onlyModulesWithSocketsUseNetty() {
     onlyIn(
