@@ -10,6 +10,7 @@ import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.membership.AbsentMembers;
+import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Outcome;
@@ -70,8 +71,8 @@ final class ClusterComponents {
             conditions,
             autopilot::keepOut);
 
-    engine
-        .capabilities
+    Capabilities capabilities = engine.capabilities;
+    capabilities
         .provide(SnapshotOperations.class, snapshots)
         .provide(ClusterMembers.class, context.pool())
         .provide(RaftOperations.class, raft)

@@ -10,6 +10,7 @@ import org.consulkv.server.discovery.membership.AbsentMembers;
 import org.consulkv.server.discovery.membership.Reconciler;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.removal.Removals;
+import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Outcome;
@@ -57,8 +58,8 @@ final class DiscoveryComponents {
             config.datacenter(),
             context.observer());
 
-    engine
-        .capabilities
+    Capabilities capabilities = engine.capabilities;
+    capabilities
         .provide(CoordinateBatcher.class, coordinates)
         .provide(PreparedQueries.class, queries)
         .provide(Removals.class, removals)

@@ -5,6 +5,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.keycheck.ServerProbes;
@@ -66,8 +67,8 @@ final class KeyValueComponents {
         new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
     serverProbes = new ServerProbes(writes, engine.reads, store::snapshot, timers);
 
-    engine
-        .capabilities
+    Capabilities capabilities = engine.capabilities;
+    capabilities
         .provide(LockDelays.class, lockDelays)
         .provide(Transactions.class, transactions)
         .provide(Sessions.class, sessions)

@@ -4,6 +4,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.log.Replication;
+import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.security.acl.AclMaintenance;
 import org.consulkv.server.security.acl.AclReplicator;
@@ -36,8 +37,8 @@ final class SecurityComponents {
         new AclMaintenance(
             engine.writes, store::snapshot, clock, timers, dependencies.random(), config.acl());
 
-    engine
-        .capabilities
+    Capabilities capabilities = engine.capabilities;
+    capabilities
         .provide(AclResolver.class, resolver)
         .provide(Replication.class, replication)
         .provide(AclReplicator.class, replicator)
