@@ -99,12 +99,14 @@
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
     <attachments.phase>install</attachments.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- `prepare-package` adds the software bill of materials to the distribution, which takes ten seconds. -->
+    <sbom.phase>none</sbom.phase>
     <!-- A JUnit tag expression. Unit tests have no tag; tests/run selects the other tiers (docs/internals/testing.md). -->
     <test.tags>none()</test.tags>
     <test.jvm.options/>
     <!-- Set by the profile `coverage`. -->
     <coverage.agent/>
-    <!-- `all` runs every seed of a @SeededTest, as .ci/run does. `sample` runs a fifth of them, and `new` random ones. -->
+    <!-- `all` runs every seed of a @SeededTest, as .ci/run does. `sample` runs a tenth of them, and `new` random ones. -->
     <test.seeds>sample</test.seeds>
     <!-- The limit of each test, setup and teardown method that has no @Timeout of its own or of its tier. -->
     <test.timeout>5m</test.timeout>
@@ -374,6 +376,11 @@
             <arg>-Werror</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <!-- javac would start with a heap of 8 MB, and spend a fifth of its time collecting it. -->
+            <arg>-J-Xms384m</arg>
+            <!-- Fewer page faults on Linux. Other systems do not know the option. -->
+            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
             <!-- The module base records this cache. Java ignores it if it is missing or is for another JDK. -->
             <arg>-J-XX:AOTCache=${maven.multiModuleProjectDirectory}/core/base/target/javac.aot</arg>
             <arg>-J-Xlog:disable</arg>
@@ -390,7 +397,7 @@
           </includes>
           <groups>${test.tags}</groups>
           <!-- Tests end before the optimizing compiler pays off. -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm.options} @{coverage.agent}</argLine>
+          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm.options} @{coverage.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <seeds>${test.seeds}</seeds>
@@ -558,6 +565,15 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Adds what the gate also runs: the slow tests (@IntegrationTier), all seeds, and the bill of materials. -->
+    <profile>
+      <id>integration</id>
+      <properties>
+        <test.tags>none() | integration</test.tags>
+        <test.seeds>all</test.seeds>
+        <sbom.phase>prepare-package</sbom.phase>
+      </properties>
     </profile>
     <!-- -Dtest=SomeTest runs that test, whatever its tier, with all its seeds and its output, and none in the modules that it depends on. -->
     <profile>

@@ -268,7 +268,31 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- The smoke test, which needs the distribution. -->
+      <!-- The software bill of materials of the distribution. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <id>dist-sbom</id>
+            <phase>${sbom.phase}</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputDirectory>${dist}/share</outputDirectory>
+              <outputName>sbom.cdx</outputName>
+              <outputFormat>json</outputFormat>
+              <skipAttach>true</skipAttach>
+              <skipNotDeployed>false</skipNotDeployed>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The smoke tests, which need the distribution. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -312,42 +336,6 @@
                 <exclude>**/*$*</exclude>
               </excludes>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The software bill of materials of the distribution. The launcher's build (-Dsbom.skip) leaves it out. -->
-    <profile>
-      <id>sbom</id>
-      <activation>
-        <property>
-          <name>!sbom.skip</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
-            <executions>
-              <execution>
-                <id>dist-sbom</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-                <configuration>
-                  <projectType>application</projectType>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <outputDirectory>${dist}/share</outputDirectory>
-                  <outputName>sbom.cdx</outputName>
-                  <outputFormat>json</outputFormat>
-                  <skipAttach>true</skipAttach>
-                  <skipNotDeployed>false</skipNotDeployed>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -19,19 +19,6 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: the tests run the distribution. -->
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-app</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-testkit</artifactId>

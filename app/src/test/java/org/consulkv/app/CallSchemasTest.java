@@ -26,6 +26,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.codec.MessageCodec;
 import org.consulkv.testkit.records.RecordExtremes;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class CallSchemasTest {
   /// what it reads.
   @ParameterizedTest(name = "{0}")
   @MethodSource("messages")
+  @IntegrationTier
   <T> void everyComponentSurvivesEncoding(Descriptor schema, MessageCodec<T> codec)
       throws IOException {
     for (Map.Entry<String, T> value : RecordExtremes.of(codec.type()).entrySet()) {
@@ -146,6 +148,7 @@ class CallSchemasTest {
   /// Any other exception would not be answered as a malformed request.
   @ParameterizedTest(name = "{0}")
   @MethodSource("messages")
+  @IntegrationTier
   <T> void damageIsReportedAsAnIoException(Descriptor schema, MessageCodec<T> codec) {
     byte[] encoded = codec.encode(RecordExtremes.of(codec.type()).values().iterator().next());
     int refused = 0;
@@ -166,6 +169,7 @@ class CallSchemasTest {
   /// The text of a message may end up in a log.
   @ParameterizedTest(name = "{0}")
   @MethodSource("messages")
+  @IntegrationTier
   <T> void theTextOfAMessageHidesItsToken(Descriptor schema, MessageCodec<T> codec)
       throws IOException {
     T ordinary = RecordExtremes.of(codec.type()).values().iterator().next();

@@ -24,6 +24,7 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +71,7 @@ class DistributionSmokeIT {
   }
 
   @Test
+  @IntegrationTier
   void theLibrariesAreThoseOfTheBillOfMaterials() throws Exception {
     Map<String, String> namesByHash = new HashMap<>();
     for (Path jar : libraries()) {

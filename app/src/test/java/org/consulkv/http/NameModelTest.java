@@ -17,11 +17,13 @@ import java.util.stream.Collectors;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 
 /// A token with random rules sends random requests in random spellings. No request changes what a
 /// name returns that the token may not write, and no response has the data of a denied name.
 ///
 /// The model knows which name a spelling was made from, so it does not use the folding under test.
+@IntegrationTier
 class NameModelTest {
   private static final List<String> NAMES = List.of("disk", "disk-2", "sky\uFFFD", "σοσ");
 

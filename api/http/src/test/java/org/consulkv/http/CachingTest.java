@@ -10,6 +10,7 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,7 @@ class CachingTest {
 
   @ParameterizedTest
   @CsvSource({"deny, 403", "extend-cache, 200", "async-cache, 200", "allow, 200"})
+  @IntegrationTier
   void followsTheDownPolicyOnceTheTokenIsTooOld(String policy, int status) throws IOException {
     var acl = new AclSettings(true, false, "dc1", RunningApi.MANAGEMENT);
     String settings = "acl { enabled = true token_ttl = \"1s\" down_policy = \"" + policy + "\" }";

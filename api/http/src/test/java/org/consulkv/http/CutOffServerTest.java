@@ -9,6 +9,7 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.Startup;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A server that has lost its leader while the others continue. The follower's store stays empty,
 /// so an answer with the key comes from the leader.
+@IntegrationTier
 class CutOffServerTest {
   private final ForwardingCluster agents = new ForwardingCluster();
 

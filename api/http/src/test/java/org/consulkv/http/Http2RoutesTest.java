@@ -10,6 +10,7 @@ import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +86,7 @@ class Http2RoutesTest {
   }
 
   @Test
+  @IntegrationTier
   void forwardsSnapshotsAndCancellations() throws IOException {
     try (var cluster = new ForwardingCluster();
         RawHttp2Client forwarded = cluster.toClientAgentWithHttp2()) {

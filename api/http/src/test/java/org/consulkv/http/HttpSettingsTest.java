@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawHttp2Client;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class HttpSettingsTest {
   }
 
   @Test
+  @IntegrationTier
   void countsAWaitingQueryNeitherAsIdleNorAsReading() throws IOException {
     try (RunningApi api =
             new RunningApi("http_config { idle_timeout = \"1s\" read_timeout = \"1s\" }");
@@ -38,6 +40,7 @@ class HttpSettingsTest {
   }
 
   @Test
+  @IntegrationTier
   void resetsAStreamAfterTheWriteTimeoutAndThenEndsTheIdleConnection() throws IOException {
     try (RunningApi api =
             new RunningApi("http_config { write_timeout = \"50ms\" idle_timeout = \"1s\" }");

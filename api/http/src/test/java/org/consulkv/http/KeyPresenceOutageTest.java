@@ -12,9 +12,11 @@ import org.consulkv.ports.SystemTimers;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 /// The presence of a key ends while its client agent reaches no server.
+@IntegrationTier
 class KeyPresenceOutageTest {
   private final TestNetwork network = new TestNetwork();
 

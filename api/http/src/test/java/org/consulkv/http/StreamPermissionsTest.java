@@ -9,6 +9,7 @@ import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamPermissionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"/v1/agent/monitor", "/v1/agent/metrics/stream"})
+  @IntegrationTier
   void endWhenTheTokenIsRevoked(String path) throws IOException {
     try (RunningApi api = RunningApi.secured();
         RawClient client = api.client()) {

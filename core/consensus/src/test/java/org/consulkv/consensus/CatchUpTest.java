@@ -17,6 +17,7 @@ import org.consulkv.consensus.config.TestLogConfig;
 import org.consulkv.consensus.storage.SnapshotFiles;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.Execution;
 
 /// A follower returns when the leader has dropped the entries that it lacks.
 @Execution(CONCURRENT)
+@IntegrationTier
 class CatchUpTest {
   private static final Snapshots ON_REQUEST_ONLY = new Snapshots(1, Duration.ofDays(1), 0);
 

@@ -19,6 +19,7 @@ import org.consulkv.consensus.peer.RaftPeerFilter;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@IntegrationTier
 class LeadershipTransferTest {
   private static final int TRANSFERS = 5;
   private static final int WRITERS = 8;

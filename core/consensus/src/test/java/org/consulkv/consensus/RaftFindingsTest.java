@@ -31,6 +31,7 @@ import org.consulkv.consensus.ScriptedGroup.Server;
 import org.consulkv.consensus.storage.GroupLayout;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// (docs/internals/testing.md). Each test starts with `n0` as a follower that has entry 0 of term
 /// 1.
 @Execution(CONCURRENT)
+@IntegrationTier
 class RaftFindingsTest {
   private static final TermIndex START = TermIndex.valueOf(0, -1);
   private static final TermIndex FIRST = TermIndex.valueOf(1, 0);

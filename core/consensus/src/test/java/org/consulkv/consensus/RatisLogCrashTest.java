@@ -14,9 +14,11 @@ import org.consulkv.consensus.config.RatisLogConfig.Snapshots;
 import org.consulkv.consensus.config.TestLogConfig;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@IntegrationTier
 class RatisLogCrashTest {
   @TempDir Path directory;
 

@@ -20,6 +20,7 @@ import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@IntegrationTier
 class RatisReplicationTest {
   private static final Duration FAR_BEYOND_AN_ELECTION = Duration.ofSeconds(5);
 

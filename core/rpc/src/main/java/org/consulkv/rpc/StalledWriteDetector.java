@@ -33,13 +33,13 @@ final class StalledWriteDetector extends FilterOutputStream {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     var written = new CompletableFuture<Void>();
     var _ =
-        written
-            .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete((_, late) -> {
-              if (late != null) {
-                abort();
-              }
-            });
+        written.whenComplete((_, late) -> {
+          if (late != null) {
+            abort();
+          }
+        });
+    // Second, so that the timer's thread closes the connection even if this thread is delayed.
+    var _ = written.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
     try {
       out.write(bytes, offset, length);
     } catch (IOException e) {

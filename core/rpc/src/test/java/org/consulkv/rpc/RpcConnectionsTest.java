@@ -26,6 +26,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,6 +175,7 @@ class RpcConnectionsTest {
   }
 
   @Test
+  @IntegrationTier
   void heartbeatsKeepTheConnectionOpenDuringALongCall() throws Exception {
     try (var withShortTimeout = withShortTimeout()) {
       var waiting = withShortTimeout.call(server.address(), "hold", Bytes.EMPTY, LONG);
@@ -187,6 +189,7 @@ class RpcConnectionsTest {
   }
 
   @Test
+  @IntegrationTier
   void heartbeatsKeepTheConnectionOpenWhileALongRequestIsSent() throws Exception {
     Bytes request = Bytes.owning(new byte[12_000_000]);
     try (var line = new ThrottledProxy(server.address());
@@ -214,6 +217,7 @@ class RpcConnectionsTest {
   }
 
   @Test
+  @IntegrationTier
   void aConnectionWithOnlyAHeldCallStillEndsWhenItIsSilent() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var withShortTimeout = withShortTimeout()) {

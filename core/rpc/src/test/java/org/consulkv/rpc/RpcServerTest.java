@@ -24,6 +24,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.release.Release;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,7 @@ class RpcServerTest {
   }
 
   @Test
+  @IntegrationTier
   void closesConnectionsWithoutARequestAfterTheHandshakeTimeout() throws Exception {
     try (Socket active = caller();
         Socket silent = caller();

@@ -38,6 +38,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.tls.Identity;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
+@IntegrationTier
 class RpcTlsTest {
 
   private static final RpcTls.ServerName DC1 = new RpcTls.ServerName("dc1", "consul");

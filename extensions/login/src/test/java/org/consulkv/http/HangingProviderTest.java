@@ -15,11 +15,13 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Callers without valid credentials must not block other logins while a provider hangs.
+@IntegrationTier
 class HangingProviderTest {
   private static final String CLAIMS = "{\"nbf\":1,\"exp\":4000000000}";
 

@@ -46,6 +46,7 @@ import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the answers of a client agent with the committed states, under lost connections,
@@ -83,6 +84,7 @@ class ViewsModelTest {
 
   /// The seed fixes the steps, but not the order in which the agent's threads run.
   @SeededTest(runs = 15)
+  @IntegrationTier
   void holdsWithRealThreads(Gen gen) {
     try (var threads = new AgentThreads()) {
       check(gen, threads);

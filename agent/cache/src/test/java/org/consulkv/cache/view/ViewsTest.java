@@ -35,6 +35,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -261,6 +262,7 @@ class ViewsTest {
   }
 
   @Test
+  @IntegrationTier
   void removesAViewThatWasNotReadForDays() {
     var _ = ask(Level.STALE);
 

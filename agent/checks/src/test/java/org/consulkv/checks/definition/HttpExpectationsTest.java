@@ -26,6 +26,7 @@ import org.consulkv.checks.SingleProbe;
 import org.consulkv.checks.TestCertificate;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class HttpExpectationsTest {
   }
 
   @Test
+  @IntegrationTier
   void warnsBeforeTheCurrentCertificateExpires(@TempDir Path folder)
       throws IOException, GeneralSecurityException {
     try (SingleProbe probes = new SingleProbe();

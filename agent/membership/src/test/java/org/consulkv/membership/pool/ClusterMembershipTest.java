@@ -20,6 +20,7 @@ import org.consulkv.membership.pool.KeyringOperations.KeyringRequest;
 import org.consulkv.membership.pool.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.telemetry.metrics.MetricsDump;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 class ClusterMembershipTest {
@@ -156,6 +157,7 @@ class ClusterMembershipTest {
   }
 
   @Test
+  @IntegrationTier
   void reportsAnAgentThatLeaves() throws Exception {
     try (TestClusterMember one = new TestClusterMember("n1", "");
         TestClusterMember two = new TestClusterMember("n2", "")) {

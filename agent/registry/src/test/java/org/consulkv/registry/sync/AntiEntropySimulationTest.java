@@ -16,9 +16,11 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 
 /// Random registrations, check results, foreign changes of the catalog, and failures, in virtual
 /// time. Afterwards the catalog must equal the agent's local state.
+@IntegrationTier
 class AntiEntropySimulationTest {
   private static final List<String> SERVICES = List.of("a", "b", "c");
   private static final List<String> CHECKS = List.of("service:a", "service:b", "x", "y");

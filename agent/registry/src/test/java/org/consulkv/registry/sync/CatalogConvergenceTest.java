@@ -22,6 +22,7 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 /// After any history of agents, the catalog must equal the members within seconds once the members
@@ -34,6 +35,7 @@ class CatalogConvergenceTest {
   private int processCount;
 
   @SeededTest(runs = 300)
+  @IntegrationTier
   void theCatalogConvergesToTheMembers(Gen gen) {
     SimulatedCluster cluster = new SimulatedCluster(gen);
     cluster.time.advance(ofSeconds(5));

@@ -14,12 +14,14 @@ import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 
 /// The catalog after an outage of five minutes, in which every agent has changed its services.
 class ReturnAfterOutageTest {
   private static final int AGENTS = 12;
 
   @SeededTest(runs = 4)
+  @IntegrationTier
   void localChangesArriveSpreadOverTheGracePeriodAndNothingElseIsRemoved(Gen gen) {
     var cluster = new SimulatedCluster(gen);
     cluster.time.advance(ofSeconds(5));

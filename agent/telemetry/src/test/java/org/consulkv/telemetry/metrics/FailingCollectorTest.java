@@ -15,12 +15,14 @@ import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.telemetry.log.AgentLog;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// A collector that fails costs one warning, and nothing else.
 @Isolated
+@IntegrationTier
 class FailingCollectorTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final VirtualTime time = new VirtualTime();

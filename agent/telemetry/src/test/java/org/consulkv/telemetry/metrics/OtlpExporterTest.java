@@ -21,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.config.source.ConfigException;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The numbers of the fields are those of `opentelemetry/proto/metrics/v1/metrics.proto`.
+@IntegrationTier
 class OtlpExporterTest {
   private final VirtualTime time = new VirtualTime();
   private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();

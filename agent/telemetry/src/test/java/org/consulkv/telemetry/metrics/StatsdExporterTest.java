@@ -21,10 +21,12 @@ import java.util.List;
 import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@IntegrationTier
 class StatsdExporterTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int TIMEOUT_MILLIS = 60_000;

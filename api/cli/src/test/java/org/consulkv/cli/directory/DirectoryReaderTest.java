@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class DirectoryReaderTest {
   }
 
   @Test
+  @IntegrationTier
   void limitsTheEntriesOfAFileWhileItIsParsed() throws IOException {
     String zeros = "[" + "0,".repeat(Node.MAX_PER_FILE) + "0, the end is not parsed";
     String lines =
@@ -136,6 +138,7 @@ class DirectoryReaderTest {
   }
 
   @Test
+  @IntegrationTier
   void limitsTheExpansionOfAliases() throws IOException {
     var text = new StringBuilder("a0: &a0 []\n");
     for (int i = 1; i < 60; i++) {

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -59,6 +60,7 @@ class RecursionHandlerTest {
   }
 
   @Test
+  @IntegrationTier
   void triesTheNextRecursorAfterAFailureOrTimeout() {
     try (FakeRecursor failing = FakeRecursor.saying(Rcode.SERVFAIL);
         FakeRecursor silent = new FakeRecursor(_ -> Optional.empty());

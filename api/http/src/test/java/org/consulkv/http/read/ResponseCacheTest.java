@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.state.Indexed;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 class ResponseCacheTest {
@@ -39,6 +40,7 @@ class ResponseCacheTest {
   }
 
   @Test
+  @IntegrationTier
   void staysBelowTheMemoryLimit() {
     Object version = new Object();
     for (int i = 0; i < 200; i++) {

@@ -33,6 +33,7 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three servers with real sockets. Each direction between two of them has a proxy, which can reset
 /// its connections and refuse new ones.
 @Timeout(120)
+@IntegrationTier
 class LeaderCrashTest {
   private static final List<String> IDS = List.of("n0", "n1", "n2");
 

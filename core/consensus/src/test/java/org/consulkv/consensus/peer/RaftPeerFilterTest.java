@@ -14,12 +14,14 @@ import org.consulkv.consensus.storage.LogRecovery;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.LogStatus.Role;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Of three servers, n1 was recovered alone while n0 and n2 were lost. Then these return.
+@IntegrationTier
 class RaftPeerFilterTest {
   @TempDir Path directory;
 

@@ -36,9 +36,11 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@IntegrationTier
 class RaftReceiverTest {
   private final Replica<Long> replica = RatisNodeTermTest.replica();
   private final RpcMethods methods = new RpcMethods();

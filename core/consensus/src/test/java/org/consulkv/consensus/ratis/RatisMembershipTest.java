@@ -23,6 +23,7 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.LogStatus.Role;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@IntegrationTier
 class RatisMembershipTest {
   @TempDir Path directory;
 

@@ -29,6 +29,7 @@ import org.consulkv.consensus.storage.SnapshotFiles;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@IntegrationTier
 class SnapshotSchedulerTest {
   private static final Duration NEVER = Duration.ofDays(1);
 

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.consulkv.consensus.RestartableLog;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the files of a stopped server of a cluster, which has the entries 0 to 3 of term 1.
+@IntegrationTier
 class LogDirectoryTest {
   private static final List<Peer> MEMBERS =
       List.of(new Peer("n1", "a:1", true), new Peer("n2", "b:1", true));

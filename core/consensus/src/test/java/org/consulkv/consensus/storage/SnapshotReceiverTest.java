@@ -19,6 +19,7 @@ import org.consulkv.consensus.config.TestLogConfig;
 import org.consulkv.consensus.peer.RatisPeers;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
 /// Fails if a later release of Ratis writes snapshots elsewhere, or no longer pauses the state
 /// machine between the last byte of a snapshot and the purge of the log.
 @Execution(CONCURRENT)
+@IntegrationTier
 class SnapshotReceiverTest {
   private static final Snapshots ON_REQUEST_ONLY = new Snapshots(1, Duration.ofDays(1), 0);
 

@@ -20,12 +20,14 @@ import org.consulkv.ports.Startup;
 import org.consulkv.ports.Startup.Phase;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The phases of real logs.
 @Timeout(120)
+@IntegrationTier
 class StartupTrackerTest {
   @TempDir Path directory;
 

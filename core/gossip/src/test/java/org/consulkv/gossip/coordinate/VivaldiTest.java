@@ -8,11 +8,13 @@ import java.util.Collections;
 import java.util.List;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 
 class VivaldiTest {
   @SeededTest(runs = 5)
+  @IntegrationTier
   void estimatesTheRoundTripTimesOfAGrid(Gen gen) {
     List<Vivaldi> members = measured(gen, 25, 2000);
 

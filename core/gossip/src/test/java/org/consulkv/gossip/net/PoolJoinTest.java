@@ -11,6 +11,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,7 @@ class PoolJoinTest {
   }
 
   @Test
+  @IntegrationTier
   void rejoinsAfterLeavingOnlyIfConfigured() throws Exception {
     Path file = folder.resolve("local.snapshot");
     try (TestMember other = TestMember.start("other")) {

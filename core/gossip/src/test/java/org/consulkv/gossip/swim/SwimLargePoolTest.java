@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 
 /// The build runs it with 200 members and one minute of packet loss. The long form:
 /// `-Dgossip.members=1000 -Dgossip.minutes=10`.
+@IntegrationTier
 class SwimLargePoolTest {
   private static final int MEMBERS = Integer.getInteger("gossip.members", 200);
   private static final Duration LOSSY = ofMinutes(Integer.getInteger("gossip.minutes", 1));

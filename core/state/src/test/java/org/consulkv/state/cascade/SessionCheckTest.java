@@ -14,6 +14,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 /// Checks of the type `session`, whose status follows a session.
@@ -89,6 +90,7 @@ class SessionCheckTest {
   }
 
   @Test
+  @IntegrationTier
   void endsALongChainOfSessions() {
     int length = 10_000;
     for (int i = 0; i < length; i++) {

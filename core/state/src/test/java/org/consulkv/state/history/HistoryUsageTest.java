@@ -13,6 +13,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,7 @@ class HistoryUsageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"large values", "many keys", "deletions", "long keys", "a large tree"})
+  @IntegrationTier
   void keepsTheChangesOfOthersWhileOneWriterFillsIt(String kind) {
     store.put("app/db/host", "a");
     store.put("app/db/user", "b");

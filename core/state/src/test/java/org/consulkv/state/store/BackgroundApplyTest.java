@@ -50,6 +50,7 @@ import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -257,6 +258,7 @@ class BackgroundApplyTest {
   }
 
   @SeededTest(runs = 60)
+  @IntegrationTier
   void hasTheOutcomesStatesAndWatchesOfApplyingInOrder(Gen gen) {
     var kv = new KvGen(gen);
     configure(gen.oneOf(20_000, 60_000, 1 << 20));

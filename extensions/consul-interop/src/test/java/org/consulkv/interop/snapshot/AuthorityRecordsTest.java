@@ -31,6 +31,7 @@ import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +116,7 @@ class AuthorityRecordsTest {
 
   @ParameterizedTest
   @CsvSource({"ec, 384, false", "rsa, 2048, false", "ec, 256, true"})
+  @IntegrationTier
   void keepsReplacedRootsAndIntermediates(String type, int bits, boolean secondary)
       throws Exception {
     KeyPair old = Issuer.newKeys();

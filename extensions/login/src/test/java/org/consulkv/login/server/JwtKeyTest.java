@@ -25,6 +25,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -58,6 +59,7 @@ class JwtKeyTest {
 
   @ParameterizedTest
   @FieldSource("ALGORITHMS")
+  @IntegrationTier
   void refusesASignatureOfAnotherAlgorithmThanTheHeaderNames(String named)
       throws GeneralSecurityException {
     for (String used : ALGORITHMS) {

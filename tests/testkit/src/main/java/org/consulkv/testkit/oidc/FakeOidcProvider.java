@@ -34,8 +34,10 @@ public final class FakeOidcProvider implements AutoCloseable {
   public static final String CLIENT_ID = "consul";
   public static final String CLIENT_SECRET = "oidc-client+secret";
 
+  /// Shared by all providers, because creating an RSA key can take seconds.
+  private static final KeyPair KEYS = generateKeys();
+
   private final HttpServer server;
-  private final KeyPair keys;
 
   /// The authorization requests by their code.
   private final Map<String, Map<String, String>> grants = new ConcurrentHashMap<>();
@@ -43,16 +45,19 @@ public final class FakeOidcProvider implements AutoCloseable {
   private volatile Map<String, String> overrides = Map.of();
 
   public FakeOidcProvider() throws IOException {
-    try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-      generator.initialize(2048);
-      keys = generator.generateKeyPair();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot generate an RSA key", e);
-    }
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::handle);
     server.start();
+  }
+
+  private static KeyPair generateKeys() {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+      generator.initialize(2048);
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot generate an RSA key", e);
+    }
   }
 
   /// The issuer, which is also the `OIDCDiscoveryURL`.
@@ -126,7 +131,7 @@ public final class FakeOidcProvider implements AutoCloseable {
   }
 
   private String keySet() {
-    byte[] modulus = ((RSAPublicKey) keys.getPublic()).getModulus().toByteArray();
+    byte[] modulus = ((RSAPublicKey) KEYS.getPublic()).getModulus().toByteArray();
     return "{\"keys\":[{\"kty\":\"RSA\",\"e\":\"AQAB\",\"n\":\"" + base64(modulus) + "\"}]}";
   }
 
@@ -174,7 +179,7 @@ public final class FakeOidcProvider implements AutoCloseable {
             + "."
             + base64(json.toString().getBytes(UTF_8));
     Signature signature = Signature.getInstance("SHA256withRSA");
-    signature.initSign(keys.getPrivate());
+    signature.initSign(KEYS.getPrivate());
     signature.update(signed.getBytes(UTF_8));
     return signed + "." + base64(signature.sign());
   }

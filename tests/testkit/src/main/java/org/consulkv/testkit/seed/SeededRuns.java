@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 /// the seed alone is enough to repeat it.
 final class SeededRuns implements TestTemplateInvocationContextProvider {
   private static final int LARGEST = 100;
-  private static final int SMALLEST_SAMPLE = 5;
+  private static final int SMALLEST_SAMPLE = 3;
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
@@ -54,9 +54,9 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     };
   }
 
-  /// Selects a fifth of the runs, but at least five, evenly from the smallest to the largest.
+  /// Selects a tenth of the runs, but at least three, evenly from the smallest to the largest.
   static IntStream sampleOf(int runs) {
-    int count = Math.min(runs, Math.max(SMALLEST_SAMPLE, runs / 5));
+    int count = Math.min(runs, Math.max(SMALLEST_SAMPLE, runs / 10));
     return IntStream.range(0, count).map(i -> (int) (i * (runs - 1L) / Math.max(1, count - 1)));
   }
 

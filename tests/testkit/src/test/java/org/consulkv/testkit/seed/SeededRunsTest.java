@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SeededRunsTest {
   @ParameterizedTest
-  @CsvSource({"1, 1", "4, 4", "8, 5", "100, 20", "2000, 400"})
+  @CsvSource({"1, 1", "2, 2", "8, 3", "100, 10", "2000, 200"})
   void aSampleHasTheSmallestAndTheLargestRun(int runs, int count) {
     assertThat(SeededRuns.sampleOf(runs).toArray())
         .hasSize(count)

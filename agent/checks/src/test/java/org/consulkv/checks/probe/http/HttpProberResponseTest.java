@@ -24,6 +24,7 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -224,6 +225,7 @@ class HttpProberResponseTest {
   }
 
   @Test
+  @IntegrationTier
   void verifiesTheCertificateUnlessDisabled() throws IOException, GeneralSecurityException {
     HttpsServer tls = HttpsServer.create(loopback(), 0);
     tls.setHttpsConfigurator(new HttpsConfigurator(TestCertificate.context(folder)));

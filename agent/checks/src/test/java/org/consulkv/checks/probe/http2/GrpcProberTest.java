@@ -29,6 +29,7 @@ import org.consulkv.checks.TestCertificate;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +146,7 @@ class GrpcProberTest {
   }
 
   @Test
+  @IntegrationTier
   void usesTlsIfConfigured(@TempDir Path folder) throws IOException, GeneralSecurityException {
     Server server =
         builder()
@@ -175,6 +177,7 @@ class GrpcProberTest {
   }
 
   @Test
+  @IntegrationTier
   void passesBehindATlsTerminatorWithoutAlpn(@TempDir Path folder) throws Exception {
     Server server = builder().build().start();
     InetAddress loopback = InetAddress.getLoopbackAddress();

@@ -20,6 +20,7 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class TcpProberTest {
   }
 
   @Test
+  @IntegrationTier
   void completesATlsHandshakeIfConfigured(@TempDir Path folder)
       throws IOException, GeneralSecurityException {
     try (SSLServerSocket listener =

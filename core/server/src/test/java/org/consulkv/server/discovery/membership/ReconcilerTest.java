@@ -23,6 +23,7 @@ import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 class ReconcilerTest {
@@ -175,6 +176,7 @@ class ReconcilerTest {
   }
 
   @Test
+  @IntegrationTier
   void givesANodeThatIsMissingFromThePoolTimeToAppear() {
     pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
     pool.forget("web1");
@@ -240,6 +242,7 @@ class ReconcilerTest {
   }
 
   @Test
+  @IntegrationTier
   void ignoresNodesWithoutAnAgent() {
     Node external = new Node("", "external", "192.0.2.1", "dc1", null, null, Locality.NONE, 0, 0);
     leader

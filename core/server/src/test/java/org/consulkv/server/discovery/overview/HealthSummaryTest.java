@@ -33,6 +33,7 @@ import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 class HealthSummaryTest {
@@ -185,6 +186,7 @@ class HealthSummaryTest {
   }
 
   @Test
+  @IntegrationTier
   void aBriefSummaryVisitsNeitherHealthyInstancesNorOldChanges() {
     int instances = 30_000;
     for (int at = 0; at < instances; at++) {

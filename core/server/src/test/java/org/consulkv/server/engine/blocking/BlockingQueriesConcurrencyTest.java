@@ -19,9 +19,11 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@IntegrationTier
 class BlockingQueriesConcurrencyTest {
   private static final int KEYS = 5;
   private static final int WATCHERS = 200;

@@ -21,6 +21,7 @@ import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.health.KeyHealthCommand;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,6 +132,7 @@ class KeyCheckMaintenanceTest {
     "web,        ttl,  '',      30",
     "web,        '',   '',      30"
   })
+  @IntegrationTier
   void onlyAReportedFailureDeletesAtTheGivenTime(
       String id, String type, String output, int seconds) {
     keys.check(id, type, PASSING, "");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
 class KvDeletionTest {
@@ -35,6 +36,7 @@ class KvDeletionTest {
   }
 
   @Test
+  @IntegrationTier
   void writesNothingToTheLogWithoutTombstones() {
     node.put("a", "1");
     long index = node.store.snapshot().index();

@@ -14,6 +14,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionQueries;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,7 @@ class SessionsTest {
   }
 
   @Test
+  @IntegrationTier
   void doNotExpireWithoutATtl() {
     String id = create("", "", Duration.ZERO);
     node.time.advance(Duration.ofDays(3)); // longer than twice the longest TTL

@@ -30,6 +30,7 @@ import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ class ConsulProtocolTest {
   }
 
   @Test
+  @IntegrationTier
   void closesASnapshotConnectionWithoutARequest() throws IOException {
     try (RpcServer server = start(Optional.empty(), NO_API)) {
       assertRefused(send(server, 5, new byte[] {(byte) 0x84}));
