@@ -72,30 +72,30 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <archunit.version>1.5.0</archunit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
-    <jackson.version>2.22.2</jackson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jackson.version>2.23.1</jackson.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.6.5</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <nimbus.version>10.10</nimbus.version>
-    <protobuf.version>4.36.1</protobuf.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
-    <re2j.version>1.8</re2j.version>
-    <slf4j.version>2.0.19</slf4j.version>
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <re2j.version>1.9</re2j.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-cloud.version>5.1.0</spring-cloud.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
     <attachments.phase>install</attachments.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -248,12 +248,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -271,7 +271,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -332,17 +332,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.6.4</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -352,7 +352,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -419,7 +419,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.6.2</version>
         <executions>
           <execution>
             <phase>initialize</phase>
@@ -439,7 +439,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.4.0</version>
         <executions>
           <execution>
             <phase>${attachments.phase}</phase>
@@ -472,7 +472,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
         <!-- The default execution would run first in its phase, before sources and Javadoc are attached. -->
         <executions>
           <execution>
@@ -695,7 +695,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.7.0</version>
             <executions>
               <execution>
                 <goals>
@@ -714,7 +714,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.8.0</version>
             <executions>
               <execution>
                 <phase>process-resources</phase>

@@ -16,7 +16,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit</artifactId>
-      <version>3.2.1</version>
+      <version>3.3.2</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -28,7 +28,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
-      <version>3.2.1</version>
+      <version>3.3.2</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -40,7 +40,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-element</artifactId>
-      <version>4.1.1</version>
+      <version>4.2.2</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -52,7 +52,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit__reactive-element</artifactId>
-      <version>2.0.4</version>
+      <version>2.1.2</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -76,7 +76,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>js-yaml</artifactId>
-      <version>4.1.1</version>
+      <version>4.3.1</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

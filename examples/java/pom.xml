@@ -46,7 +46,7 @@
       <!-- The default version of Maven 3.8 finds no tests of JUnit 5 and 6. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.6.1</version>
       </plugin>
     </plugins>
   </build>

@@ -65,7 +65,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.8.0</version>
             <executions>
               <execution>
                 <phase>process-resources</phase>

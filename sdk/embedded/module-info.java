@@ -49,7 +49,7 @@ module org.consulkv.embedded {
   requires org.bouncycastle.pkix;
   requires org.dnsjava;
   requires org.slf4j;
-  requires org.snakeyaml.engine.v2;
+  requires org.snakeyaml.engine;
   requires java.logging;
   requires java.management;
   requires java.naming;

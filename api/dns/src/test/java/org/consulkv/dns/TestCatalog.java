@@ -48,6 +48,7 @@ import org.consulkv.testkit.time.VirtualTime;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
@@ -290,6 +291,13 @@ public final class TestCatalog {
         + " "
         + Type.string(record.getType())
         + " "
-        + record.rdataToString();
+        + data(record);
+  }
+
+  /// Quotes every string of a TXT record, as `dig` does. dnsjava quotes only some.
+  private static String data(Record record) {
+    return record instanceof TXTRecord text
+        ? '"' + String.join("\" \"", text.getStrings()) + '"'
+        : record.rdataToString();
   }
 }
