@@ -1,0 +1,51 @@
+# One pull request a week for each group. A new major version of a library gets a pull request of its own.
+version: 2
+updates:
+  - package-ecosystem: maven
+    # The root covers its modules. The clients that tests/frameworks runs are old on purpose.
+    directories: [/, /examples/java]
+    exclude-paths: [tests/frameworks/**]
+    schedule: { interval: weekly }
+    commit-message: { prefix: build }
+    groups:
+      network:
+        patterns: ["io.netty:*", "dnsjava:*"]
+      # Read docs/internals/ratis.md before you merge this one.
+      ratis:
+        patterns: ["org.apache.ratis:*"]
+      plugins:
+        patterns: ["*-plugin", "org.pitest:*"]
+      analysis:
+        patterns: ["com.google.errorprone:*", "com.google.googlejavaformat:*", "com.uber.nullaway:*", "de.thetaphi:*"]
+      libraries:
+        patterns: ["*"]
+        update-types: [minor, patch]
+    ignore:
+      # These versions do not run on Maven 3.8, which Debian 12 and Ubuntu 24.04 have.
+      - { dependency-name: "io.github.ascopes:protobuf-maven-plugin", versions: ["[4,)"] }
+      - { dependency-name: "org.codehaus.mojo:build-helper-maven-plugin", versions: ["[3.7,)"] }
+      - { dependency-name: "org.codehaus.mojo:exec-maven-plugin", versions: ["[3.7,)"] }
+      - { dependency-name: "org.codehaus.mojo:flatten-maven-plugin", versions: ["[1.9,)"] }
+      # The starter is also compiled against Spring Boot 3.
+      - { dependency-name: "org.springframework.boot:spring-boot-actuator", versions: ["[4,)"] }
+
+  - package-ecosystem: npm
+    directories: [/api/ui, /tests/interop/openapi, /tests/interop/src/test/npm]
+    schedule: { interval: weekly }
+    commit-message: { prefix: build }
+    groups:
+      npm:
+        patterns: ["*"]
+        update-types: [minor, patch]
+    ignore:
+      # Only for type checks, so they have the versions of the WebJars in api/ui/pom.xml.
+      - { dependency-name: lit }
+      - { dependency-name: uplot }
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: { interval: weekly }
+    commit-message: { prefix: build }
+    groups:
+      actions:
+        patterns: ["*"]
