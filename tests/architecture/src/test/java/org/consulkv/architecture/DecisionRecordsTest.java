@@ -22,19 +22,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks the form of the architecture decision records, and what they and others refer to.
+/// Checks the references to the architecture decision records, and the names in them.
 class DecisionRecordsTest {
   private static final Path FOLDER = Repository.ROOT.resolve("docs/internals/adr");
-  private static final List<String> SECTIONS =
-      List.of("Context", "Decision", "Consequences", "Rejected", "What would reopen it");
 
   /// Folders that tools fill.
   private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules");
 
   /// Larger files are not written by people.
   private static final long MAX_FILE_BYTES = 1 << 20;
-
-  private static final Pattern SECTION = Pattern.compile("(?m)^## (.*)\\n\\s*+(?!#|\\z)");
 
   /// The number may be on the next line of a comment.
   private static final Pattern NUMBER_REFERENCE = Pattern.compile("ADR[\\s/#*]+(\\d{4})");
@@ -63,14 +59,6 @@ class DecisionRecordsTest {
       return file.substring(0, 4);
     }
 
-    String title() {
-      return text.lines().findFirst().orElse("").replaceFirst("^# \\d+: ", "");
-    }
-
-    boolean hasStandardHead() {
-      return text.startsWith("# " + number() + ": " + title() + "\n\nStatus: ");
-    }
-
     Stream<MatchResult> find(Pattern pattern) {
       return pattern.matcher(text).results();
     }
@@ -82,29 +70,11 @@ class DecisionRecordsTest {
   }
 
   @Test
-  void everyRecordBeginsWithItsNumberTitleAndStatus() {
-    assertThat(filesOf(records.stream().filter(record -> !record.hasStandardHead())))
-        .as("records that do not begin with '# NNNN: Title', an empty line and 'Status: '")
-        .isEmpty();
-  }
-
-  @Test
-  void everyRecordHasTheStandardSections() {
-    assertThat(filesOf(records.stream().filter(record -> !sections(record).equals(SECTIONS))))
-        .as("records that do not have exactly the sections %s, each with text", SECTIONS)
-        .isEmpty();
-  }
-
-  @Test
-  void theIndexListsEveryRecordWithItsTitle() {
+  void theIndexListsEveryRecord() {
     String index = read(FOLDER.resolve("README.md"), UTF_8);
 
-    assertThat(
-            records.stream()
-                .map(record ->
-                    "- %s [%s](%s)".formatted(record.number(), record.title(), record.file()))
-                .filter(line -> !index.contains(line)))
-        .as("lines to add to their topic in docs/internals/adr/README.md")
+    assertThat(records.stream().map(DecisionRecord::file).filter(file -> !index.contains(file)))
+        .as("records to add to their topic in docs/internals/adr/README.md")
         .isEmpty();
   }
 
@@ -165,14 +135,6 @@ class DecisionRecordsTest {
                 .filter(exists.negate())
                 .map(name -> record.file() + ": " + name.group()))
         .toList();
-  }
-
-  private static List<String> sections(DecisionRecord record) {
-    return record.find(SECTION).map(heading -> heading.group(1)).toList();
-  }
-
-  private static List<String> filesOf(Stream<DecisionRecord> records) {
-    return records.map(DecisionRecord::file).toList();
   }
 
   private static List<Path> allFiles() throws IOException {

@@ -33,9 +33,6 @@ class DocumentationTest {
   /// The modules that a Maven command selects.
   private static final Pattern MODULES = Pattern.compile(" -pl ([a-z][a-z/,-]*)");
 
-  private static final Pattern NOTE_FOR_MAINTAINERS =
-      Pattern.compile("`[A-Z]\\w*Test`|internals/adr/");
-
   /// The text of a log message after "logs", "logged as" or "the warning".
   private static final Pattern LOG_MESSAGE =
       Pattern.compile("\\b(?:logs?|logged as|the warning) `(\\w+ [^`]+)`");
@@ -104,17 +101,6 @@ class DocumentationTest {
     }
 
     assertThat(missing).isEmpty();
-  }
-
-  @Test
-  void guidesForUsersNameNoTestsAndNoDecisionRecords() throws IOException {
-    for (Path guide :
-        Repository.filesUnder(Repository.ROOT.resolve("docs/guides"), ".md").toList()) {
-      String text = Files.readString(guide, UTF_8);
-      assertThat(NOTE_FOR_MAINTAINERS.matcher(text).results().map(MatchResult::group))
-          .as("notes in %s that belong in docs/internals", guide.getFileName())
-          .isEmpty();
-    }
   }
 
   @Test

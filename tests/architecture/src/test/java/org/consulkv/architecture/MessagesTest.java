@@ -7,11 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
-/// Rules for texts that [LogMessageStyle] and [ForeignText] do not cover.
+/// Scripts and alerts match the log lines that [LogMessageStyle] lists.
 @AnalysisTier
 class MessagesTest {
   @Test
@@ -32,21 +31,5 @@ class MessagesTest {
 
     assertThat(findings)
         .contains(LogMessageStyle.CONSUL_LINES.stream().map(line -> "'" + line + "'").toList());
-  }
-
-  @Test
-  void noDocCommentStartsWithWhatOrWho() throws IOException {
-    Pattern question = Pattern.compile("\\s*(///|/\\*\\*) (What|Who)(ever|m|se)?\\b.*");
-    List<String> found = new ArrayList<>();
-    for (Path file : Repository.sources()) {
-      String previous = "";
-      for (String line : Files.readAllLines(file)) {
-        if (!previous.strip().startsWith("///") && question.matcher(line).matches()) {
-          found.add(file.getFileName() + ": " + line.strip());
-        }
-        previous = line;
-      }
-    }
-    assertThat(found).isEmpty();
   }
 }

@@ -18,8 +18,11 @@ import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 class SourceFilesTest {
-  private static final int LINES_REPORTED = 300;
-  private static final int LINES_REFUSED = 500;
+  private static final int MAX_LINES_OF_CODE = 500;
+
+  /// Blank lines, comments, imports and the package declaration. The start of a line is enough to
+  /// recognize them in formatted sources.
+  private static final Pattern NO_CODE = Pattern.compile("\\s*($|//|/\\*|\\*|import |package )");
 
   @Test
   @AnalysisTier
@@ -45,19 +48,15 @@ class SourceFilesTest {
 
   @Test
   void everyFileIsShort() {
-    List<Path> long_ = longerThan(LINES_REPORTED);
-    if (!long_.isEmpty()) {
-      System.out.println("Longer than " + LINES_REPORTED + " lines of code: " + long_);
-    }
-
-    assertThat(longerThan(LINES_REFUSED)).isEmpty();
+    assertThat(Repository.sources().stream().filter(file -> linesOfCode(file) > MAX_LINES_OF_CODE))
+        .as("files with more than %d lines of code", MAX_LINES_OF_CODE)
+        .isEmpty();
   }
 
   /// An unlimited `String.split` of a caller's text can exhaust the heap. The package `openapi` is
   /// exempt, because it splits only our own names.
   @Test
   void theHttpApiSplitsTextWithALimitOrWithSplitter() {
-
     Pattern unlimited = Pattern.compile("\\.split\\(\\s*\"[^\"]*\"(,\\s*(-1|0))?\\)");
 
     assertThat(Repository.sources())
@@ -86,11 +85,8 @@ class SourceFilesTest {
     return !main.equals(folder) && text(main.resolve("package-info.java")).contains("@NullMarked");
   }
 
-  private static List<Path> longerThan(int lines) {
-    return Repository.selected(Repository.sources()).stream()
-        .filter(source -> CodeLines.count(text(source)) > lines)
-        .map(Repository.ROOT::relativize)
-        .toList();
+  private static long linesOfCode(Path file) {
+    return text(file).lines().filter(line -> !NO_CODE.matcher(line).lookingAt()).count();
   }
 
   private static String text(Path file) {
