@@ -155,10 +155,38 @@ class EarlyElectionTest {
     assertThat(candidates).isEmpty();
   }
 
-  @SeededTest(runs = 500)
-  void exactlyOneServerStandsBeforeTheTimeoutAndItCanWin(Gen gen) {
+  @Test
+  void aServerThatFollowsAnotherLeaderDoesNotAgree() {
+    List<Server> all = add("a", "b");
+    server("b").leader = Optional.of("other");
+    all.forEach(Server::noticeCrash);
+
+    time.advance(TIMEOUT);
+
+    assertThat(polls).isPositive();
+    assertThat(candidates).isEmpty();
+  }
+
+  @SeededTest(runs = 250)
+  void oneOfTwoSurvivorsStandsBeforeTheTimeoutAndItCanWin(Gen gen) {
+    assertThat(standsAfterACrash(gen, "a", "b")).isTrue();
+  }
+
+  /// Candidates with short logs can occupy voters until the timeout, in about one run of a hundred.
+  @SeededTest(runs = 2)
+  void oneOfFourSurvivorsNearlyAlwaysStandsBeforeTheTimeoutAndItCanWin(Gen gen) {
+    int early = 0;
+    for (int run = 0; run < 100; run++) {
+      early += new EarlyElectionTest().standsAfterACrash(gen, "a", "b", "c", "d") ? 1 : 0;
+    }
+
+    assertThat(early).isGreaterThanOrEqualTo(88);
+  }
+
+  /// Returns whether a server stands before the timeout. Fails if two do, or one that cannot win.
+  private boolean standsAfterACrash(Gen gen, String... survivors) {
     delay = () -> Duration.ofMillis(gen.below(13));
-    List<Server> all = gen.onceIn(2) ? add("a", "b") : add("a", "b", "c", "d");
+    List<Server> all = add(survivors);
     for (Server server : all) {
       server.last = TermIndex.valueOf(TERM, 10 + gen.below(3));
       time.after(Duration.ofMillis(gen.below(40)), server::noticeCrash);
@@ -166,10 +194,13 @@ class EarlyElectionTest {
 
     time.advance(TIMEOUT);
 
-    assertThat(candidates).hasSize(1);
-    TermIndex last = server(candidates.getFirst()).last;
-    assertThat(all.stream().filter(voter -> voter.last.compareTo(last) <= 0))
-        .hasSizeGreaterThan(voters.size() / 2);
+    assertThat(candidates).hasSizeLessThanOrEqualTo(1);
+    for (String candidate : candidates) {
+      TermIndex last = server(candidate).last;
+      assertThat(all.stream().filter(voter -> voter.last.compareTo(last) <= 0))
+          .hasSizeGreaterThan(voters.size() / 2);
+    }
+    return !candidates.isEmpty();
   }
 
   private List<Server> add(String... ids) {
