@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.cache.view.Demand.Level;
+import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.InstanceLookup;
@@ -50,6 +51,7 @@ class InvalidationTest {
 
   @BeforeEach
   void register() {
+    views.context().cluster().add(List.of(RemoteTokens.OPERATION));
     for (int token = 0; token < 2; token++) {
       servers.commit(new AclCommand.Create(Writes.policy(token, Writes.EVERYTHING)));
       servers.commit(Writes.token(token, null));
@@ -116,6 +118,57 @@ class InvalidationTest {
   void aNarrowedTokenLosesItsViews(Subject<?> subject) {
     String rules = "key \"other\" { policy = \"read\" }";
     assertEndsOnlyTheTokensView(subject, new AclCommand.Update(Writes.policy(0, rules)));
+  }
+
+  @Test
+  void aRecheckEndsTheViewsOfADeletedTokenThatAreNotFollowed() {
+    assertThat(ask(WEB, TOKEN, Level.STALE)).isCompleted();
+    servers.commit(new AclCommand.DeleteToken(Writes.id(0)));
+    servers.heal();
+
+    views.recheck(TOKEN);
+    servers.time.advance(Duration.ofSeconds(1));
+
+    assertThat(answersInAnOutage(WEB, TOKEN)).isFalse();
+  }
+
+  @Test
+  void rechecksOnlyTokensThatHaveViewsAndEachOnceAtATime() {
+    assertThat(ask(WEB, TOKEN, Level.STALE)).isCompleted();
+    long before = servers.calls;
+
+    Stream.of(TOKEN, TOKEN, Writes.secret(1), "x".repeat(100_000)).forEach(views::recheck);
+    servers.time.advance(Duration.ofSeconds(1));
+
+    assertThat(servers.calls - before).isEqualTo(1);
+  }
+
+  @Test
+  void aTokenThatThisDatacenterHasDeletedLosesItsViewsOfOthers() {
+    Bytes token = Bytes.utf8("hash");
+    var contact = new ReplicaStatus.Contact(true, Duration.ZERO);
+    var revoked = new Provenance(1, 0, 10, 0, 0, 0, 0, contact);
+    var sent = new Provenance(2, 0, 99, 0, 0, 7, 0, contact);
+    var remote = new Views.Key(WEB, "dc2", token);
+
+    Invalidation.Test here = new Invalidation().ofToken("", token, revoked, true).orElseThrow();
+    Invalidation.Test third = new Invalidation().ofToken("dc3", token, revoked, true).orElseThrow();
+
+    assertThat(here.isOutdated(remote, sent)).isTrue();
+    assertThat(third.isOutdated(remote, sent)).isFalse();
+  }
+
+  @Test
+  void aCachedResultIsFetchedAgainOnceItsTokenHasExpired() {
+    servers.commit(new AclCommand.Create(Writes.policy(2, Writes.EVERYTHING)));
+    servers.commit(Writes.token(2, servers.time.now().plusSeconds(60)));
+    servers.heal();
+    assertThat(ask(new Datacenters(), Writes.secret(2), Level.CACHED)).isCompleted();
+
+    servers.time.advance(Duration.ofSeconds(60));
+
+    assertThat(views.save(_ -> true)).isEmpty();
+    assertThat(ask(new Datacenters(), Writes.secret(2), Level.CACHED)).isCompletedExceptionally();
   }
 
   @Test

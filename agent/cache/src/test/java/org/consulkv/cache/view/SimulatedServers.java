@@ -38,8 +38,10 @@ import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.routing.query.QueryFailover;
 import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.RpcRateLimiter;
 import org.consulkv.server.Server;
@@ -216,7 +218,11 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
               _ -> executor,
               RequestLog.NO_WARNINGS)
           .add(
-              Stream.concat(ViewEncoding.OPERATIONS.stream(), QueryFailover.OPERATIONS.stream())
+              Stream.of(
+                      ViewEncoding.OPERATIONS,
+                      QueryFailover.OPERATIONS,
+                      List.of(RemoteTokens.OPERATION))
+                  .<RemoteOperation<?, ?>>flatMap(List::stream)
                   .toList());
     }
 

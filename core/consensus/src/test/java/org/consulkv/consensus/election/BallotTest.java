@@ -49,6 +49,11 @@ class BallotTest {
   }
 
   @Test
+  void aVoteFromOutsideTheGroupMakesUpForNoLoss() {
+    assertThat(counts(List.of(Set.of("a", "c", "d")), INCOMPLETE, INTACT, INTACT)).isFalse();
+  }
+
+  @Test
   void aLeaderThatLostEntriesDoesNotVouchForItsTerm() {
     var eligibility = new Eligibility();
     eligibility.restore(0, 5);

@@ -18,6 +18,7 @@ import org.consulkv.consensus.peer.PeerMessages;
 import org.consulkv.consensus.storage.Damage;
 import org.consulkv.consensus.storage.LogDirectory;
 import org.consulkv.consensus.storage.Quarantine;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.ports.rpc.RpcClient;
@@ -130,6 +131,29 @@ class PeerRepairTest {
     servers.restart(a);
     awaitEverywhere("first", "second");
     assertThat(quarantine(a)).isNotEmptyDirectory();
+  }
+
+  /// The silent voter may have been a candidate of a later term, for which this server voted.
+  @Test
+  void aServerThatLostItsTermWaitsForTheTermsOfAllVoters() throws IOException {
+    for (String id : List.of("n4", "n5")) {
+      servers.start(id, List.of());
+      TestServers.eventually(() -> servers.leader().log().membership().put(new Peer(id, "", true)));
+    }
+    servers.stop(a);
+    servers.stop(b);
+    for (String file : List.of("raft-meta", "../vote")) {
+      Files.writeString(a.current().resolve(file), "?");
+    }
+
+    servers.restart(a);
+
+    Await.until(() ->
+        condition(a).detail().contains("needs the terms of all voters")
+            && condition(a).awaited().equals(List.of(b.config().id())));
+    assertThat(quarantine(a)).doesNotExist();
+    servers.restart(b);
+    awaitEverywhere("first", "second");
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.consensus.RestartableLog;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.tier.IntegrationTier;
@@ -102,6 +103,41 @@ class LogDirectoryTest {
             LogRecovery.rewrite(server.config(), List.of(new Peer(server.config().id(), "", true))))
         .hasMessageContaining("snapshot.1_3 cannot be used");
     assertThat(files.peers()).containsExactlyInAnyOrderElementsOf(MEMBERS);
+  }
+
+  @Test
+  void aRecoveryFallsBackToTheLogIfItReachesBehindADamagedSnapshot() throws IOException {
+    Files.writeString(server.snapshots().resolve("snapshot.1_2"), "damaged");
+
+    assertThat(LogRecovery.lastEntry(server.config().directory()))
+        .contains(new LogRecovery.LastEntry(1, 4));
+  }
+
+  @Test
+  void aRecoveryGivesNoVoteToANonVoter() throws IOException {
+    List<Peer> members = List.of(new Peer("n1", "a:1", true), new Peer("n2", "b:1", false));
+
+    LogRecovery.rewrite(server.config(), members);
+
+    assertThat(files.peers()).containsExactlyInAnyOrderElementsOf(members);
+    assertThat(files.hasOtherVoters()).isFalse();
+  }
+
+  @Test
+  void aSnapshotWithoutTheDirectoryOfTheLogIsDamage() throws IOException {
+    Files.writeString(server.snapshots().resolve("snapshot.1_3"), "any");
+    FileTrees.delete(server.current());
+
+    assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
+  }
+
+  @Test
+  void aLostEndThatHadTheCurrentMembersIsDamage() throws IOException {
+    files.metadata().replaceMembers(LogRecovery.entry(MEMBERS, 3));
+    new LogProgress(3, 0, true).write(group, 0);
+    files.segments().truncateAfter(1);
+
+    assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
   }
 
   @Test
