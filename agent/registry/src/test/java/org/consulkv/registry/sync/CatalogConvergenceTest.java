@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.consulkv.gossip.serf.Member;
-import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -236,11 +234,7 @@ class CatalogConvergenceTest {
     }
     nodes(cluster.anyStore().snapshot())
         .forEach((name, entry) -> {
-          boolean failed =
-              cluster.leader().isPresent()
-                  && cluster.running().getFirst().serf.find(name).map(Member::status).stream()
-                      .anyMatch(MemberStatus.FAILED::equals);
-          if (failed && entry.contains(" critical ")) {
+          if (cluster.leaderCountsAsFailed(name) && entry.contains(" critical ")) {
             expected.put(name, entry);
           }
         });

@@ -16,6 +16,7 @@ import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.seed.Gen;
@@ -120,6 +121,16 @@ final class SimulatedCluster {
 
   Optional<Server> leader() {
     return Optional.ofNullable(leader).filter(it -> it.running).map(it -> it.server);
+  }
+
+  /// Whether the leader counts this member as failed, as it also does with one that it has never
+  /// heard of. Other agents may have a different record of a member that is gone.
+  boolean leaderCountsAsFailed(String name) {
+    return leader != null
+        && leader.running
+        && leader.members().stream()
+            .filter(it -> it.name().equals(name))
+            .allMatch(it -> it.status() == Status.FAILED);
   }
 
   Store anyStore() {

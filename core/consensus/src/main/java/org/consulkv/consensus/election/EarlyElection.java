@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A voter backs one candidate at a time, so two polls cannot both succeed and split the votes.
 /// After a failed poll it waits again, for one step more than at first. A candidate with a short
-/// log keeps failing, until one with a longer log has its turn. With more than three voters, such
-/// candidates occasionally occupy their supporters until the election timeout, which then starts
-/// the election as usual. A degraded server only answers.
+/// log keeps failing, until one with a longer log has its turn. Occasionally, above all with five
+/// voters, no poll succeeds before the election timeout, which then starts the election as usual. A
+/// degraded server only answers.
 ///
 /// The election itself follows all rules, and Raft allows one at any time. So a wrong or late
 /// answer to a poll costs at most an unnecessary election. Reads use no lease that it could break.

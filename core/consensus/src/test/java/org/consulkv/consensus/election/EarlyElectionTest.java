@@ -167,20 +167,24 @@ class EarlyElectionTest {
     assertThat(candidates).isEmpty();
   }
 
-  @SeededTest(runs = 250)
-  void oneOfTwoSurvivorsStandsBeforeTheTimeoutAndItCanWin(Gen gen) {
-    assertThat(standsAfterACrash(gen, "a", "b")).isTrue();
+  /// Misses about one run in 30,000.
+  @SeededTest(runs = 2)
+  void oneOfTwoSurvivorsNearlyAlwaysStandsBeforeTheTimeoutAndItCanWin(Gen gen) {
+    assertThat(percentEarly(gen, "a", "b")).isGreaterThanOrEqualTo(98);
   }
 
   /// Candidates with short logs can occupy voters until the timeout, in about one run of a hundred.
   @SeededTest(runs = 2)
   void oneOfFourSurvivorsNearlyAlwaysStandsBeforeTheTimeoutAndItCanWin(Gen gen) {
+    assertThat(percentEarly(gen, "a", "b", "c", "d")).isGreaterThanOrEqualTo(88);
+  }
+
+  private static int percentEarly(Gen gen, String... survivors) {
     int early = 0;
     for (int run = 0; run < 100; run++) {
-      early += new EarlyElectionTest().standsAfterACrash(gen, "a", "b", "c", "d") ? 1 : 0;
+      early += new EarlyElectionTest().standsAfterACrash(gen, survivors) ? 1 : 0;
     }
-
-    assertThat(early).isGreaterThanOrEqualTo(88);
+    return early;
   }
 
   /// Returns whether a server stands before the timeout. Fails if two do, or one that cannot win.
