@@ -142,16 +142,41 @@ final class Members {
     }
   }
 
+  /// Applies a join that its member has announced. It wins over a leave of the same time, which is
+  /// a concurrent `force-leave`: the member may never receive that, and then cannot refute it.
+  ///
   /// @return whether the intent is new, and must be broadcast
   boolean receive(JoinIntent intent) {
+    return join(intent, isLeavingSince(intent.node(), intent.time()));
+  }
+
+  /// Applies the time of an intent from a state exchange. It wins no tie, because it may be that of
+  /// a leave that is still under way.
+  void merge(JoinIntent intent) {
+    join(intent, false);
+  }
+
+  private boolean isLeavingSince(String name, long time) {
+    Entry entry = byName.get(name);
+    if (entry != null) {
+      return entry.member.status() == MemberStatus.LEAVING && entry.statusTime == time;
+    }
+    EarlyIntent early = earlyIntents.get(name);
+    return early != null && early.leave() && early.time() == time;
+  }
+
+  private boolean join(JoinIntent intent, boolean winsTie) {
     if (!clock.witness(intent.time())) {
       return false;
     }
     Entry entry = byName.get(intent.node());
     if (entry == null) {
+      if (winsTie) {
+        earlyIntents.remove(intent.node());
+      }
       return storeEarly(intent.node(), intent.time(), false);
     }
-    if (intent.time() <= entry.statusTime) {
+    if (intent.time() <= entry.statusTime && !winsTie) {
       return false;
     }
     entry.statusTime = intent.time();

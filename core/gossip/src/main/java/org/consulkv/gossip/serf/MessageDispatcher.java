@@ -127,7 +127,7 @@ final class MessageDispatcher {
           if (leftBefore || state.left().contains(name)) {
             members.receive(new LeaveIntent(time, name, false), leaving);
           } else {
-            members.receive(new JoinIntent(time, name));
+            members.merge(new JoinIntent(time, name));
           }
         });
     state.events().forEach(events::receive);

@@ -12,6 +12,9 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolSimulation.Host;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SerfTest {
   @SeededTest(runs = 10)
@@ -220,6 +223,40 @@ class SerfTest {
     pool.runUntil(() -> host.sees(other) == MemberStatus.LEFT, ofSeconds(30));
     assertThat(host.count(PoolEvent.User.class)).isEqualTo(1);
     assertThat(SnapshotRecord.of(host.snapshot).eventTime()).isLessThan(100);
+  }
+
+  /// A `force-leave` at the moment of a restart can have the time of the join. If the member misses
+  /// it, nothing else corrects its status.
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aJoinWinsOverALeaveOfTheSameTime(boolean isKnown, boolean leaveIsFirst) {
+    var pool = settled(new Gen(1, 1), 2);
+    Host host = pool.hosts.getFirst();
+    String name = isKnown ? pool.hosts.getLast().name : "late";
+    List<SerfMessage> intents =
+        List.of(new SerfMessage.LeaveIntent(50, name, false), new SerfMessage.JoinIntent(50, name));
+
+    (leaveIsFirst ? intents : intents.reversed()).forEach(intent -> receive(host, intent));
+    Host member = isKnown ? pool.hosts.getLast() : pool.start(name);
+    pool.runUntil(() -> host.sees(member) != MemberStatus.NONE, ofSeconds(10));
+
+    assertThat(host.sees(member)).isEqualTo(MemberStatus.ALIVE);
+    assertThat(host.events)
+        .noneMatch(event ->
+            event instanceof PoolEvent.Joined(var joined)
+                && joined.status() == MemberStatus.LEAVING);
+  }
+
+  @Test
+  void aStateExchangeThatRepeatsTheTimeOfALeaveDoesNotUndoIt() {
+    var pool = settled(new Gen(1, 1), 2);
+    Host host = pool.hosts.getFirst();
+    Host other = pool.hosts.getLast();
+    receive(host, new SerfMessage.LeaveIntent(50, other.name, false));
+
+    host.step(new SerfInput.StateReceived(List.of(), host.serf.delegateState(), false));
+
+    assertThat(host.sees(other)).isEqualTo(MemberStatus.LEAVING);
   }
 
   /// A chain of relays could be so long that it overflows the stack.
