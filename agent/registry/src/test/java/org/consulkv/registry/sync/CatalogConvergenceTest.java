@@ -29,6 +29,10 @@ class CatalogConvergenceTest {
   private static final Duration POOL_LIMIT = ofMinutes(6);
   private static final Duration CATALOG_LIMIT = ofSeconds(15);
 
+  /// An agent can register and die before gossip reports it to the leader. The leader looks for
+  /// such entries once a minute, and then gives their agents a minute to appear.
+  private static final Duration ABSENCE_LIMIT = ofMinutes(2);
+
   private final List<String> history = new ArrayList<>();
   private int processCount;
 
@@ -213,6 +217,11 @@ class CatalogConvergenceTest {
           .isLessThan(POOL_LIMIT);
     }
     cluster.time.advance(CATALOG_LIMIT);
+    if (nodes(cluster.anyStore().snapshot()).entrySet().stream()
+        .anyMatch(node ->
+            !cluster.leaderHasHeardOf(node.getKey()) && !node.getValue().contains(" critical "))) {
+      cluster.time.advance(ABSENCE_LIMIT);
+    }
     assertThat(nodes(cluster.anyStore().snapshot()))
         .as("after %s, with %s", history, members(cluster))
         .isEqualTo(expected(cluster));

@@ -133,6 +133,10 @@ final class SimulatedCluster {
             .allMatch(it -> it.status() == Status.FAILED);
   }
 
+  boolean leaderHasHeardOf(String name) {
+    return leader != null && leader.members().stream().anyMatch(it -> it.name().equals(name));
+  }
+
   Store anyStore() {
     return disks.getFirst();
   }
