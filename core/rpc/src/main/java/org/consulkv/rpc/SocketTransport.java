@@ -27,6 +27,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -42,8 +43,13 @@ public enum SocketTransport {
   /// tasks from other threads would make clients wait a second for each step.
   private static final Duration TASK_TIME = Duration.ofMillis(10);
 
+  /// Returns the transports that work on this machine, the best one first.
+  public static List<SocketTransport> available() {
+    return Epoll.isAvailable() ? List.of(EPOLL, NIO) : List.of(NIO);
+  }
+
   public static SocketTransport best() {
-    return Epoll.isAvailable() ? EPOLL : NIO;
+    return available().getFirst();
   }
 
   /// Creates event loops on daemon threads, which do not keep the process alive. They start now: at

@@ -18,6 +18,10 @@ final class JdkLocator {
   private static final String VARIABLE = "CONSUL_JAVA_HOME";
   private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(\\d{1,4})");
 
+  /// The home of Java in an installation: on Linux, on macOS, and from Homebrew.
+  private static final List<String> LAYOUTS =
+      List.of("", "Contents/Home", "libexec/openjdk.jdk/Contents/Home");
+
   private JdkLocator() {}
 
   static Path find() throws IOException {
@@ -29,6 +33,8 @@ final class JdkLocator {
                 "/usr/java",
                 "/opt/java",
                 "/Library/Java/JavaVirtualMachines",
+                "/opt/homebrew/opt",
+                "/usr/local/opt",
                 home + "/Library/Java/JavaVirtualMachines",
                 home + "/.sdkman/candidates/java",
                 home + "/.jdks",
@@ -58,8 +64,7 @@ final class JdkLocator {
     for (Path parent : parents) {
       if (Files.isDirectory(parent) && Files.isReadable(parent)) {
         try (Stream<Path> jdks = Files.list(parent)) {
-          jdks.sorted()
-              .forEach(jdk -> candidates.addAll(List.of(jdk, jdk.resolve("Contents/Home"))));
+          jdks.sorted().forEach(jdk -> LAYOUTS.forEach(home -> candidates.add(jdk.resolve(home))));
         }
       }
     }

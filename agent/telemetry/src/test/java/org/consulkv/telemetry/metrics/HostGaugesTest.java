@@ -13,6 +13,8 @@ import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class HostGaugesTest {
@@ -55,6 +57,7 @@ class HostGaugesTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void measuresThisMachine() throws IOException {
     new HostGauges(metrics, Path.of("/proc"), folder, Runnable::run).start();
 

@@ -38,7 +38,7 @@ public final class ChildProcess implements AutoCloseable {
       trap '' HUP INT QUIT TERM
       read -r program || exit
       read -r closed && exit
-      marked() { grep -lszx "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
+      marked() { grep -ls "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
       kill -TERM $program $(marked "$1")
       sleep "$2"
       [ -d /proc/self ] || kill -KILL $program

@@ -39,7 +39,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
@@ -58,7 +58,7 @@ class DnsListenerTest {
   }
 
   @ParameterizedTest
-  @EnumSource(SocketTransport.class)
+  @MethodSource("org.consulkv.rpc.SocketTransport#available")
   void answersOverUdpAndTcp(SocketTransport transport) {
     catalog.node("web1", "10.0.0.1");
     try (TestDnsListener other = new TestDnsListener(catalog, transport)) {

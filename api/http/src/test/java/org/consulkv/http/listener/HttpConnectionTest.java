@@ -22,11 +22,11 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass
-@EnumSource(SocketTransport.class)
+@MethodSource("org.consulkv.rpc.SocketTransport#available")
 @Isolated
 class HttpConnectionTest {
   private static final int LIMIT_BYTES = 200_000;

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @ParameterizedClass
-@EnumSource(SocketTransport.class)
+@MethodSource("org.consulkv.rpc.SocketTransport#available")
 class HttpListenerTest {
   @Parameter SocketTransport transport = SocketTransport.NIO;
 
