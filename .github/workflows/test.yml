@@ -1,4 +1,4 @@
-# Runs the gate for each change. The other workflows call it with --all.
+# Runs the gate for each change, and the commands of the README on other systems. The other workflows call it with --all.
 name: test
 
 on:
@@ -35,3 +35,29 @@ jobs:
         with: { distribution: temurin, java-version: 25 }
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run ${{ inputs.options }}
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      # The launcher has to find Homebrew's JDK by itself.
+      - run: brew install openjdk@25 maven
+      - run: .ci/first-run
+
+  newest-jdk:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: debian:12 # the runner itself has a JDK 25, which the launcher would prefer
+      options: --init
+    steps:
+      - run: apt-get update && apt-get install -y ca-certificates curl git jq maven
+      - uses: actions/checkout@v4
+      - id: newest
+        run: |
+          version=$(curl -fsS https://api.adoptium.net/v3/info/available_releases | jq -e .most_recent_feature_release)
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: "${{ steps.newest.outputs.version }}" }
+      - run: .ci/first-run
