@@ -71,6 +71,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- ./consul builds in target/launcher, so that it can run at the same time as another build. -->
+    <target.directory>target</target.directory>
 
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -243,6 +245,7 @@
   </dependencies>
 
   <build>
+    <directory>${project.basedir}/${target.directory}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -274,8 +277,13 @@
           <version>3.5.1</version>
           <configuration>
             <archive>
+              <!-- The jars must not depend on the JDK that runs Maven, or `mvn verify` would invalidate the start-up caches of ./consul.
+                   With a toolchain, the plugin sets the last two entries. The file overrides their values, and this list fixes their order. -->
+              <manifestFile>${maven.multiModuleProjectDirectory}/.mvn/MANIFEST.MF</manifestFile>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+                <Build-Jdk-Spec/>
+                <Build-Tool-Jdk-Spec/>
               </manifestEntries>
             </archive>
           </configuration>
@@ -359,7 +367,8 @@
               <goal>select-jdk-toolchain</goal>
             </goals>
             <configuration>
-              <version>[25,26)</version>
+              <!-- Maven's own JDK if it matches. Otherwise the plugin prefers a release with long-term support, such as 25. -->
+              <version>[25,)</version>
             </configuration>
           </execution>
         </executions>
@@ -554,7 +563,7 @@
                   <!-- The module state, on which every module with schemas depends, compiles the generator. -->
                   <commandlineArgs>
                     -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-                    -classpath "${project.basedir}/../../core/state/target/generator${path.separator}%classpath"
+                    -classpath "${project.basedir}/../../core/state/${target.directory}/generator${path.separator}%classpath"
                     org.consulkv.generator.CodecGenerator "${project.build.directory}/schemas.binpb"
                     "${project.build.directory}/generated-sources/codecs" "${project.basedir}/src/main/proto"
                   </commandlineArgs>

@@ -11,7 +11,9 @@
 
   <properties>
     <!-- release/build chooses another directory -->
-    <dist>${project.build.directory}/dist</dist>
+    <dist>${project.basedir}/target/dist</dist>
+    <!-- The plugins write here, and dist-finish copies what has changed. So agents can run from the distribution during a build. -->
+    <stage>${project.build.directory}/stage</stage>
     <!-- false also makes the start-up caches, which ./consul and tests/run otherwise do -->
     <train.skip>true</train.skip>
     <!-- These tests mostly wait for elections and gossip. Their agents share the logging of this JVM; a test that reads a log starts a
@@ -118,7 +120,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${dist}/lib</directory>
+                  <directory>${stage}</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -137,7 +139,7 @@
               <goal>copy-resources</goal>
             </goals>
             <configuration>
-              <outputDirectory>${dist}</outputDirectory>
+              <outputDirectory>${stage}</outputDirectory>
               <overwrite>true</overwrite>
               <resources>
                 <resource>
@@ -159,7 +161,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <outputDirectory>${dist}/lib</outputDirectory>
+          <outputDirectory>${stage}/lib</outputDirectory>
           <finalName>consul</finalName>
           <archive>
             <manifest>
@@ -183,7 +185,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${dist}/lib</outputDirectory>
+              <outputDirectory>${stage}/lib</outputDirectory>
             </configuration>
           </execution>
           <!-- Otherwise Netty searches all jars for its native libraries at each start, and copies them to /tmp. -->
@@ -196,7 +198,7 @@
             <configuration>
               <includeClassifiers>linux-x86_64,linux-aarch_64</includeClassifiers>
               <includes>META-INF/native/*.so</includes>
-              <outputDirectory>${dist}/lib/native</outputDirectory>
+              <outputDirectory>${stage}/lib/native</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
@@ -213,7 +215,7 @@
             <configuration>
               <includeArtifactIds>micrometer-registry-statsd</includeArtifactIds>
               <includes>META-INF/native/*.so</includes>
-              <outputDirectory>${dist}/lib/native</outputDirectory>
+              <outputDirectory>${stage}/lib/native</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
@@ -238,7 +240,7 @@
                 <argument>${project.basedir}/src/build/write-release</argument>
                 <argument>${project.basedir}/..</argument>
                 <argument>${project.version}</argument>
-                <argument>${dist}/lib/release</argument>
+                <argument>${stage}/lib/release</argument>
               </arguments>
             </configuration>
           </execution>
@@ -252,6 +254,7 @@
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/build/finish-dist</argument>
+                <argument>${stage}</argument>
                 <argument>${dist}</argument>
                 <argument>${train.skip}</argument>
               </arguments>

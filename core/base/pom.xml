@@ -41,11 +41,11 @@
   </build>
 
   <profiles>
-    <!-- On any other JDK, Maven starts javac twice for each module. A start-up cache saves about a third of its time. -->
+    <!-- On an older JDK, Maven starts javac twice for each module. A start-up cache saves about a third of its time. -->
     <profile>
       <id>forked-compiler</id>
       <activation>
-        <jdk>!25</jdk>
+        <jdk>(,25)</jdk>
       </activation>
       <build>
         <plugins>

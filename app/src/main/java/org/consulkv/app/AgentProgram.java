@@ -74,6 +74,7 @@ final class AgentProgram {
       AgentShutdown shutdown = AgentShutdown.watch(SystemdNotifier.of(System.getenv()), stderr);
       earlyMessages.forEach(Runnable::run);
       loaded.warnings().forEach(LOG::warn);
+      checkJvmRole(config.role());
       AgentDependencies dependencies =
           new AgentDependencies(
               identity,
@@ -90,6 +91,20 @@ final class AgentProgram {
     } catch (IOException e) {
       stderr.println("==> Setting up logging failed: " + e.getMessage());
       return FAILED;
+    }
+  }
+
+  /// The launcher has to guess the role before Java starts, and the argument file that it selects
+  /// names its role. Flags always give the right guess.
+  private static void checkJvmRole(AgentConfig.RoleConfig role) {
+    String actual = role.dev() ? "dev" : role.server() ? "server" : "client";
+    String guessed = System.getProperty("consul.jvm.role", actual);
+    if (!guessed.equals(actual)) {
+      LOG.atWarn()
+          .addKeyValue("role", actual)
+          .addKeyValue("options_role", guessed)
+          .addKeyValue("flag", role.dev() ? "-dev" : role.server() ? "-server" : "-server=false")
+          .log("running with the JVM options of another role: add the flag to the command line");
     }
   }
 

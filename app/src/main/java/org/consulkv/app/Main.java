@@ -1,5 +1,7 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -38,6 +40,7 @@ public final class Main {
           "services run");
 
   public static void main(String[] args) {
+    nameProcess();
     boolean untilInterrupted =
         (args.length > 0 && UNTIL_INTERRUPTED.contains(args[0]))
             || (args.length > 1 && UNTIL_INTERRUPTED.contains(String.join(" ", args[0], args[1])));
@@ -52,6 +55,19 @@ public final class Main {
     // System.exit would initialize the logging of the Java platform, which takes as long as the
     // rest of a command.
     Runtime.getRuntime().halt(runExactly(args));
+  }
+
+  /// Replaces the name `java`, which `ps`, `top` and `pgrep` show on Linux.
+  private static void nameProcess() {
+    String name = System.getProperty("consul.process.name");
+    if (name == null) {
+      return;
+    }
+    try (var comm = new FileOutputStream("/proc/self/comm")) {
+      comm.write(name.getBytes(UTF_8));
+    } catch (IOException _) {
+      // Other systems have no such file, and the process keeps the name of Java.
+    }
   }
 
   /// Java has replaced the bytes of arguments that are not UTF-8 by U+FFFD. Linux still has them.

@@ -65,9 +65,16 @@ class DistributionSmokeIT {
   private final int httpPort = FreePort.next();
   private final int lanPort = FreePort.next();
 
+  /// Omits start-up caches that are incomplete, because `./consul` may be making them.
   @BeforeAll
   void copy() throws Exception {
-    run("cp", "-Rp", System.getProperty("consul.dist"), "consul-kv");
+    String script =
+        """
+        mkdir -p consul-kv/aot && cd consul-kv || exit
+        for file in "$0"/*; do [ "$file" = "$0/aot" ] || cp -Rp "$file" . || exit; done
+        [ ! -f "$0/aot/trained" ] || cp "$0"/aot/*.aot "$0/aot/trained" aot
+        """;
+    run("sh", "-c", script, System.getProperty("consul.dist"));
   }
 
   @Test
@@ -248,12 +255,16 @@ class DistributionSmokeIT {
           agent -hcl server=true              |                          | G1     | true
           agent -config-file=/dev/stdin       |                          | G1     | true
           agent -server=false                 |                          | Serial | true
+          agent -server=f -config-dir=servers |                          | Serial | true
+          agent -server -dev=1                |                          | Serial | true
           agent -config-dir=clients           |                          | Serial | true
           agent -dev                          |                          | Serial | true
           kv get                              |                          | Serial | true
           agent -server                       | -XX:+UseSerialGC         | Serial | true
           agent -config-dir=clients           | -XX:+UseG1GC             | G1     | true
           agent -config-dir=clients           | -Xmx48m                  | Serial | true
+          agent -server                       | -Xmx48m                  | G1     | true
+          agent -server                       | -XX:MinHeapSize=128m     | G1     | true
           agent -server                       | -XX:+UseZGC              | Z      | false
           agent -server                       | -Xshare:off              | G1     | false
           kv get                              | -XX:SharedArchiveFile=a  | Serial | false
@@ -319,6 +330,8 @@ class DistributionSmokeIT {
     "JAVA_TOOL_OPTIONS, -server, -XX:MaxGCPauseMillis=90, -XX:MaxGCPauseMillis=90",
     "JDK_JAVA_OPTIONS, -server, -XX:-ExitOnOutOfMemoryError, -XX:-ExitOnOutOfMemoryError",
     "JAVA_TOOL_OPTIONS, -dev, -XX:+ShrinkHeapInSteps, -XX:+ShrinkHeapInSteps",
+    "JAVA_TOOL_OPTIONS, -server, -XX:+UseParallelGC, -XX:+UseParallelGC",
+    "JDK_JAVA_OPTIONS, -server, -Xmx48m, -XX:MaxHeapSize=50331648",
     "JAVA_TOOL_OPTIONS, -dev, -Xmn32m, -XX:MaxNewSize=33554432"
   })
   void optionsInTheVariablesOfJavaOverrideThoseOfTheLauncher(
@@ -347,7 +360,7 @@ class DistributionSmokeIT {
         """
         mkdir -p jdk/bin && echo 'JAVA_VERSION="25"' >jdk/release
         printf '#!/bin/sh\\necho "$@"; env' >jdk/bin/java && chmod +x jdk/bin/java
-        variables=$(grep -oE '[a-z]+' "$0" | sort -u | sed 's/$/=mine/')
+        variables=$(grep -ohE '[a-z]+' "$0" "${0%/*}"/../libexec/* | sort -u | sed 's/$/=mine/')
         env -i PATH="$PATH" JAVA_HOME=jdk JAVA_TOOL_OPTIONS=-ea $variables "$0" agent -config-dir=jdk
         """;
 

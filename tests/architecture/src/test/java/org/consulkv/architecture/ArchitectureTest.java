@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -259,8 +260,13 @@ class ArchitectureTest {
 
   @Test
   void theLauncherHasNoCompilerDirectivesAndOpensNoModules() throws IOException {
-    assertThat(Files.readString(Repository.module("app").resolve("src/dist/bin/consul")))
-        .doesNotContain("CompileCommand", "CompilerDirectives", "--add-opens", "--add-exports");
+    Path dist = Repository.module("app").resolve("src/dist");
+    for (String folder : List.of("bin", "jvm", "libexec")) {
+      for (Path file : Repository.filesUnder(dist.resolve(folder), "").toList()) {
+        assertThat(Files.isDirectory(file) ? "" : Files.readString(file))
+            .doesNotContain("CompileCommand", "CompilerDirectives", "--add-opens", "--add-exports");
+      }
+    }
   }
 
   @Test
