@@ -18,19 +18,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 class SocketTransportTest {
   private static final int ROUNDS = 500;
-
-  /// Tests of listeners run on each available transport, and must not omit epoll unnoticed.
-  @Test
-  @EnabledOnOs(OS.LINUX)
-  void epollIsAvailableOnLinux() {
-    assertThat(SocketTransport.available())
-        .containsExactly(SocketTransport.EPOLL, SocketTransport.NIO);
-  }
 
   /// Scheduled tasks run after the next poll. A slower machine gets there after fewer tasks.
   @Test

@@ -38,6 +38,8 @@ import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Flags;
@@ -55,6 +57,14 @@ class DnsListenerTest {
   @AfterEach
   void stop() {
     listening.close();
+  }
+
+  /// Tests of listeners run on each available transport, and must not omit epoll unnoticed.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void epollIsAvailableOnLinux() {
+    assertThat(SocketTransport.available())
+        .containsExactly(SocketTransport.EPOLL, SocketTransport.NIO);
   }
 
   @ParameterizedTest
