@@ -103,6 +103,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- `prepare-package` adds the software bill of materials to the distribution, which takes ten seconds. -->
     <sbom.phase>none</sbom.phase>
+    <!-- With a Git revision, Spotless reads only the files that differ from it. -->
+    <spotless.ratchetFrom>NONE</spotless.ratchetFrom>
     <!-- A JUnit tag expression. Unit tests have no tag; tests/run selects the other tiers (docs/internals/testing.md). -->
     <test.tags>none()</test.tags>
     <test.jvm.options/>
@@ -351,6 +353,30 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-enforcer-plugin</artifactId>
+          <version>3.7.0</version>
+        </plugin>
+        <!-- The formatter is in the profiles format-in-maven and format-externally. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <ratchetFrom>${spotless.ratchetFrom}</ratchetFrom>
+            <java>
+              <includes>
+                <include>src/**/*.java</include>
+                <!-- These match in the root, which thus covers the projects that the default build omits. -->
+                <include>examples/java/src/**/*.java</include>
+                <include>tests/applications/src/**/*.java</include>
+                <include>tests/benchmarks/src/**/*.java</include>
+                <include>tests/interop/src/**/*.java</include>
+              </includes>
+            </java>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -651,6 +677,117 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>format-in-maven</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>com.diffplug.spotless</groupId>
+              <artifactId>spotless-maven-plugin</artifactId>
+              <configuration>
+                <java>
+                  <googleJavaFormat>
+                    <version>${google-java-format.version}</version>
+                    <reflowLongStrings>true</reflowLongStrings>
+                    <reorderImports>true</reorderImports>
+                  </googleJavaFormat>
+                </java>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- google-java-format uses the parser of the JDK on which it runs, and Spotless ignores toolchains. So on an older JDK, Spotless
+         starts it on the JDK that the launcher finds. That takes a second for each file, so it reads only those that differ from HEAD. -->
+    <profile>
+      <id>format-externally</id>
+      <activation>
+        <jdk>[17,25)</jdk>
+      </activation>
+      <properties>
+        <spotless.ratchetFrom>HEAD</spotless.ratchetFrom>
+        <formatter.jar>${settings.localRepository}/com/google/googlejavaformat/google-java-format/${google-java-format.version}/google-java-format-${google-java-format.version}-all-deps.jar</formatter.jar>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>com.diffplug.spotless</groupId>
+              <artifactId>spotless-maven-plugin</artifactId>
+              <dependencies>
+                <dependency>
+                  <groupId>com.google.googlejavaformat</groupId>
+                  <artifactId>google-java-format</artifactId>
+                  <version>${google-java-format.version}</version>
+                  <classifier>all-deps</classifier>
+                </dependency>
+              </dependencies>
+              <configuration>
+                <java>
+                  <nativeCmd>
+                    <name>google-java-format</name>
+                    <pathToExe>/bin/sh</pathToExe>
+                    <arguments>
+                      <argument>-c</argument>
+                      <argument>. "$1/libexec/find-java.sh"; _home=$1; find_java; exec "$_java/bin/java" -XX:TieredStopAtLevel=1 -jar "$2" -</argument>
+                      <argument>sh</argument>
+                      <argument>${maven.multiModuleProjectDirectory}/app/src/dist</argument>
+                      <argument>${formatter.jar}</argument>
+                    </arguments>
+                  </nativeCmd>
+                </java>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- The format, and the rules in tests/architecture. `tests/run analysis` selects this profile, and runs Maven on JDK 25. -->
+    <profile>
+      <id>analysis</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>analysis-jdk</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[25,)</version>
+                      <message>The analysis runs inside Maven. Set JAVA_HOME to JDK 25, or use tests/run analysis.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Mutation tests of -DtargetClasses; docs/internals/testing.md has the command. PIT ignores toolchains: run Maven on JDK 25. -->
     <profile>
       <id>mutation</id>
@@ -704,7 +841,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
             <executions>
               <execution>
                 <goals>

@@ -12,6 +12,8 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <!-- Only the profile analysis compiles and runs the rules. -->
+    <maven.test.skip>true</maven.test.skip>
     <!-- Our Error Prone checks use types inside the compiler, which the option "release" hides. -->
     <maven.compiler.release/>
     <maven.compiler.source>25</maven.compiler.source>
@@ -36,47 +38,34 @@
     <test.concurrent>true</test.concurrent>
   </properties>
 
+  <!-- All other modules with classes precede these. -->
   <dependencies>
-    <!-- For the static analysis of the runner in tests/faults. -->
     <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-app</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.google.googlejavaformat</groupId>
-      <artifactId>google-java-format</artifactId>
-      <version>${google-java-format.version}</version>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-junit</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-grpc</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>de.thetaphi</groupId>
-      <artifactId>forbiddenapis</artifactId>
-      <version>3.11</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.tck</groupId>
-      <artifactId>sigtest-maven-plugin</artifactId>
-      <version>2.6</version>
-      <scope>test</scope>
-      <!-- PublicApiTest calls SigTest itself, which needs nothing of Maven. -->
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>${slf4j.version}</version>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -141,42 +130,74 @@
   </build>
 
   <profiles>
-    <!-- Error Prone, and the libraries of the sources that it reads. All other modules with classes precede app and the libraries.
-         The script `format` needs none of this, and passes -Dalone. -->
     <profile>
-      <id>after-all-modules</id>
-      <activation>
-        <property>
-          <name>!alone</name>
-        </property>
-      </activation>
+      <id>benchmarks</id>
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>consul-kv-app</artifactId>
+          <artifactId>consul-kv-benchmarks</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
         </dependency>
+      </dependencies>
+    </profile>
+    <!-- The script `check` analyses few files, and ends before the optimizing compiler pays off. -->
+    <profile>
+      <id>changed-files</id>
+      <activation>
+        <property>
+          <name>changed.files</name>
+        </property>
+      </activation>
+      <properties>
+        <jit.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</jit.options>
+      </properties>
+    </profile>
+    <!-- Runs the rules, even with the -Dmaven.test.skip that the script `check` and `tests/run analysis` pass for the other modules. -->
+    <profile>
+      <id>analysis</id>
+      <dependencies>
         <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>consul-kv-junit</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>consul-kv-grpc</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
+          <groupId>jakarta.tck</groupId>
+          <artifactId>sigtest-maven-plugin</artifactId>
+          <version>2.6</version>
+          <scope>test</scope>
+          <!-- PublicApiTest calls SigTest itself, which needs nothing of Maven. -->
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-nop</artifactId>
+          <version>${slf4j.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>consul-kv-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Error Prone needs the libraries of the sources that it reads. -->
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -226,47 +247,7 @@
           <version>${spring-boot.version}</version>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_core</artifactId>
-          <version>${errorprone.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.uber.nullaway</groupId>
-          <artifactId>nullaway</artifactId>
-          <version>${nullaway.version}</version>
-          <scope>test</scope>
-        </dependency>
       </dependencies>
-    </profile>
-    <profile>
-      <id>benchmarks</id>
-      <dependencies>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>consul-kv-benchmarks</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <!-- The script `check` analyses few files, and ends before the optimizing compiler pays off. -->
-    <profile>
-      <id>changed-files</id>
-      <activation>
-        <property>
-          <name>changed.files</name>
-        </property>
-      </activation>
-      <properties>
-        <jit.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</jit.options>
-      </properties>
-    </profile>
-    <!-- That script and `tests/run analysis` skip the tests of all modules, and this profile exempts the rules. -->
-    <profile>
-      <id>analysis</id>
       <build>
         <plugins>
           <plugin>
@@ -289,6 +270,191 @@
             <configuration>
               <skip>false</skip>
             </configuration>
+          </plugin>
+          <!-- Each execution applies a file in forbidden-apis to the main code of all modules, or of those that it lists. The commands of
+               extensions, in the packages cli, follow the rules of api/cli. The goal testCheck only supplies this module's class path. -->
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>3.11</version>
+            <configuration>
+              <classesDirectory>${project.basedir}/../..</classesDirectory>
+              <includes>
+                <include>app/target/classes/**/*.class</include>
+                <include>*/*/target/classes/**/*.class</include>
+              </includes>
+              <releaseVersion>25</releaseVersion>
+              <!-- tests/applications has libraries that this module lacks. -->
+              <failOnMissingClasses>false</failOnMissingClasses>
+              <failOnUnsupportedJava>true</failOnUnsupportedJava>
+            </configuration>
+            <executions>
+              <execution>
+                <id>anywhere</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/anywhere.txt</signaturesFiles>
+                  <bundledSignatures>jdk-unsafe</bundledSignatures>
+                  <!-- Copies Latin-1 text without an intermediate array. It is listed only because it is deprecated. -->
+                  <signaturesWithSeveritySuppress>
+                    <signature>java.lang.String#getBytes(int,int,byte[],int)</signature>
+                  </signaturesWithSeveritySuppress>
+                  <excludes>
+                    <exclude>examples/**</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <!-- Except for the plan, the excluded classes measure the heap and derive no share from it. -->
+              <execution>
+                <id>heap-size</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/heap-size.txt</signaturesFiles>
+                  <excludes>
+                    <exclude>examples/**</exclude>
+                    <exclude>**/MemoryPlan.class</exclude>
+                    <exclude>**/ProcessGauges.class</exclude>
+                    <exclude>**/StoreCapacity.class</exclude>
+                    <exclude>**/SystemHeap.class</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <!-- The Java client cannot depend on base, so it has one such place of its own. -->
+              <execution>
+                <id>renames</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/renames.txt</signaturesFiles>
+                  <excludes>
+                    <exclude>examples/**</exclude>
+                    <exclude>core/base/**</exclude>
+                    <exclude>sdk/client/**/StateDirectory.class</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>clock-and-randomness</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/clock-and-randomness.txt</signaturesFiles>
+                  <includes>
+                    <include>core/state/target/classes/**/*.class</include>
+                    <include>core/server/target/classes/**/*.class</include>
+                    <include>extensions/login/target/classes/**/*.class</include>
+                    <include>extensions/mesh/target/classes/**/*.class</include>
+                    <include>extensions/consul-interop/target/classes/org/consulkv/interop/snapshot/**/*.class</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/cli/*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>io-and-threads</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/io-and-threads.txt</signaturesFiles>
+                  <includes>
+                    <include>core/state/target/classes/**/*.class</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>processes</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/processes.txt</signaturesFiles>
+                  <includes>
+                    <include>core/server/target/classes/**/*.class</include>
+                    <include>agent/*/target/classes/**/*.class</include>
+                    <include>api/cli/target/classes/**/*.class</include>
+                    <include>api/http/target/classes/**/*.class</include>
+                    <include>extensions/*/target/classes/**/*.class</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>threads</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/threads.txt</signaturesFiles>
+                  <includes>
+                    <include>core/consensus/target/classes/**/*.class</include>
+                    <include>core/gossip/target/classes/**/*.class</include>
+                    <include>core/limits/target/classes/**/*.class</include>
+                    <include>core/rpc/target/classes/**/*.class</include>
+                    <include>core/server/target/classes/**/*.class</include>
+                    <include>agent/*/target/classes/**/*.class</include>
+                    <include>api/dns/target/classes/**/*.class</include>
+                    <include>api/http/target/classes/**/*.class</include>
+                    <include>extensions/*/target/classes/**/*.class</include>
+                    <include>app/target/classes/**/*.class</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/cli/*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>tls</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/tls.txt</signaturesFiles>
+                  <includes>
+                    <include>core/rpc/target/classes/**/*.class</include>
+                    <include>core/server/target/classes/**/*.class</include>
+                    <include>agent/*/target/classes/**/*.class</include>
+                    <include>api/cli/target/classes/**/*.class</include>
+                    <include>api/http/target/classes/**/*.class</include>
+                    <include>extensions/*/target/classes/**/*.class</include>
+                    <include>app/target/classes/**/*.class</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <!-- Lookups and ACL rules must agree on which spellings are one name. -->
+              <execution>
+                <id>case</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/case.txt</signaturesFiles>
+                  <includes>
+                    <include>core/gossip/target/classes/**/*.class</include>
+                    <include>core/server/target/classes/**/*.class</include>
+                    <include>core/state/target/classes/**/*.class</include>
+                    <include>agent/*/target/classes/**/*.class</include>
+                    <include>api/dns/target/classes/**/*.class</include>
+                    <include>api/http/target/classes/**/*.class</include>
+                    <include>extensions/*/target/classes/**/*.class</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/cli/*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <!-- The modules that every server loads. -->
+              <execution>
+                <id>durations</id>
+                <goals><goal>testCheck</goal></goals>
+                <configuration>
+                  <signaturesFiles>forbidden-apis/durations.txt</signaturesFiles>
+                  <includes>
+                    <include>core/consensus/target/classes/**/*.class</include>
+                    <include>core/gossip/target/classes/**/*.class</include>
+                    <include>core/limits/target/classes/**/*.class</include>
+                    <include>core/ports/target/classes/**/*.class</include>
+                    <include>core/rpc/target/classes/**/*.class</include>
+                    <include>core/server/target/classes/**/*.class</include>
+                    <include>agent/*/target/classes/**/*.class</include>
+                    <include>api/dns/target/classes/**/*.class</include>
+                    <include>api/http/target/classes/**/*.class</include>
+                    <include>extensions/*/target/classes/**/*.class</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/cli/*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -15,11 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// Dependencies that the poms of the modules cannot forbid.
-@AnalysisTier
 class ArchitectureTest {
   static final JavaClasses CLASSES =
       new ClassFileImporter()

@@ -6,12 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Shows that each of our Error Prone checks reports violations, and nothing else.
-@AnalysisTier
 class CustomChecksTest {
   @TempDir Path directory;
 

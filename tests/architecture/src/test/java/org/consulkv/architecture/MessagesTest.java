@@ -7,11 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// Scripts and alerts match the log lines that [LogMessageStyle] lists.
-@AnalysisTier
 class MessagesTest {
   @Test
   void everyLineOfConsulIsStillLogged() throws IOException {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Rules for the dependencies that the poms declare.
 class ModuleDependenciesTest {
   private static final Pattern REQUIRED = Pattern.compile("requires org\\.consulkv\\.(\\w+);");
+  private static final Pattern CHECKED_CLASSES = Pattern.compile("<include>([^*<]+)/\\*");
 
   /// The rule covers every scope, and dependencies through other modules such as `testkit`.
   @Test
@@ -49,6 +50,15 @@ class ModuleDependenciesTest {
                 .map(
                     module -> Pom.of(module).artifactId().replaceAll("^consul-kv-(consul-)?|-", ""))
                 .toList());
+  }
+
+  /// The plugin passes if a pattern matches no class, as after a module or package was renamed.
+  @Test
+  void theRulesOfForbiddenApisNameOnlyDirectoriesThatExist() {
+    String pom = Pom.of(Repository.module("architecture")).text();
+    assertThat(CHECKED_CLASSES.matcher(pom).results().map(directory -> directory.group(1)))
+        .isNotEmpty()
+        .allSatisfy(directory -> assertThat(Repository.ROOT.resolve(directory)).isDirectory());
   }
 
   private static List<Path> extensionsBelow(Path module) {

@@ -19,13 +19,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// Front ends only translate: they cannot evaluate ACL rules, and reach the state and the log only
 /// through the gateway. So they cannot wait at the barrier either. Class names are without
 /// `org.consulkv.`.
-@AnalysisTier
 class OperationsTest {
   private static final String ROOT = "org.consulkv.";
 

@@ -4,11 +4,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// Each package can be read without the ones that use it. The rule covers generated classes too.
-@AnalysisTier
 class PackageCyclesTest {
   /// Makes a slice of every package, including the root package of each module.
   private static final class Packages implements SliceAssignment {

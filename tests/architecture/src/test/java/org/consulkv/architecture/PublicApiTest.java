@@ -31,7 +31,6 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /// Compares the API of the Java libraries with the signatures of the last release, using SigTest.
 /// `-Dapi.record=true` records them instead (docs/internals/releasing.md).
-@AnalysisTier
 class PublicApiTest {
   private static final List<String> LIBRARIES =
       List.of("client", "embedded", "grpc", "junit", "spring-boot-starter");

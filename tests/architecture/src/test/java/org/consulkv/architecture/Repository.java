@@ -39,7 +39,7 @@ final class Repository {
     return Files.isDirectory(folder) ? filesUnder(folder, ".java").sorted().toList() : List.of();
   }
 
-  /// The files to format and analyse: all, or those that the file `-Dchanged.files` lists.
+  /// The files to analyse: all, or those that the file `-Dchanged.files` lists.
   static List<Path> selected(List<Path> files) {
     String list = System.getProperty("changed.files");
     if (list == null) {

@@ -10,12 +10,10 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// `KeySchemaTest` shows that each active key changes the records of the configuration. A key has
 /// an effect only if something also reads that component.
-@AnalysisTier
 class SettingsInUseTest {
   private static final String CONFIG = "org.consulkv.config";
 

@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// Equal reads share one evaluation and one encoded response. A read that is compared by identity
 /// still gives correct answers, so no other test would notice that each client costs an evaluation.
-@AnalysisTier
 class SharedReadsTest {
   private static final Map<String, String> EXCEPTIONS =
       Map.of("CatalogLookup", "DNS never waits, and has a cache of its own");

@@ -3,18 +3,11 @@ package org.consulkv.architecture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.googlejavaformat.java.Main;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 class SourceFilesTest {
@@ -23,28 +16,6 @@ class SourceFilesTest {
   /// Blank lines, comments, imports and the package declaration. The start of a line is enough to
   /// recognize them in formatted sources.
   private static final Pattern NO_CODE = Pattern.compile("\\s*($|//|/\\*|\\*|import |package )");
-
-  @Test
-  @AnalysisTier
-  void everyFileIsFormatted() throws Exception {
-    List<Path> sources = Repository.selected(Repository.sources());
-    if (sources.isEmpty()) {
-      return; // the formatter refuses an empty list
-    }
-    StringWriter changed = new StringWriter();
-    StringWriter errors = new StringWriter();
-    Main formatter =
-        new Main(new PrintWriter(changed), new PrintWriter(errors), InputStream.nullInputStream());
-    String[] arguments =
-        Stream.concat(Stream.of("--dry-run"), sources.stream().map(Path::toString))
-            .toArray(String[]::new);
-
-    formatter.format(arguments);
-
-    assertThat(changed.toString() + errors)
-        .as("files that tests/architecture/format would change")
-        .isEmpty();
-  }
 
   @Test
   void everyFileIsShort() {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// As a plugin of the compiler, Error Prone would be loaded about 50 times, for 3 s each.
 @Execution(CONCURRENT)
-@AnalysisTier
 class StaticAnalysisTest {
   /// Its libraries, which are other projects' clients, are not on this class path.
   private static final Path EXCLUDED = Repository.module("interop");

@@ -65,18 +65,6 @@ class TestTiersTest {
         .isEmpty();
   }
 
-  /// `tests/run analysis` runs only the tests of this module.
-  @Test
-  void theAnalysisTierFindsAllItsTests() {
-    assertThat(SOURCES)
-        .filteredOn(source -> source.text().contains("@AnalysisTier"))
-        .isNotEmpty()
-        .filteredOn(source -> !source.isIn("architecture"))
-        .map(Source::name)
-        .as("static analysis that no tier runs")
-        .isEmpty();
-  }
-
   /// `tests/run programs` builds only `app` and the modules below it.
   @Test
   void theProgramTierFindsAllItsTests() {

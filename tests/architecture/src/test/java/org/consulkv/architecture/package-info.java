@@ -1,7 +1,6 @@
-/// Rules for the sources and classes of all modules: format, length, layers and forbidden APIs.
+/// Rules for the sources, classes and documents of all modules. `tests/run analysis` runs them.
 ///
-/// The tests read the directories of the other modules, so this module is built last and depends on
-/// none of them.
+/// The tests read the directories of the other modules, so this module is built last.
 @NullMarked
 package org.consulkv.architecture;
 
