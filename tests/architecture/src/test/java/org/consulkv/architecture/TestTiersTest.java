@@ -88,6 +88,7 @@ class TestTiersTest {
         .isEmpty();
   }
 
+  /// The smoke tests are the exception: `mvn verify` runs them on the packaged distribution.
   @Test
   void testsThatStartAnAgentOrAProgramNameTheirTier() {
     List<Source> starting =
@@ -98,7 +99,7 @@ class TestTiersTest {
 
     assertThat(starting).map(Source::name).contains("MembershipTest", "ClusterFaultsTest");
     assertThat(starting)
-        .filteredOn(test -> !test.contains(TIER))
+        .filteredOn(test -> !test.contains(TIER) && !test.name().endsWith("SmokeIT"))
         .map(Source::name)
         .as("tests that need @ProcessTier, @ProgramTier or @FaultTier")
         .isEmpty();
