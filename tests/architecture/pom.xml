@@ -291,6 +291,7 @@
             <executions>
               <execution>
                 <id>anywhere</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/anywhere.txt</signaturesFiles>
@@ -307,6 +308,7 @@
               <!-- Except for the plan, the excluded classes measure the heap and derive no share from it. -->
               <execution>
                 <id>heap-size</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/heap-size.txt</signaturesFiles>
@@ -322,6 +324,7 @@
               <!-- The Java client cannot depend on base, so it has one such place of its own. -->
               <execution>
                 <id>renames</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/renames.txt</signaturesFiles>
@@ -334,6 +337,7 @@
               </execution>
               <execution>
                 <id>clock-and-randomness</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/clock-and-randomness.txt</signaturesFiles>
@@ -351,6 +355,7 @@
               </execution>
               <execution>
                 <id>io-and-threads</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/io-and-threads.txt</signaturesFiles>
@@ -361,6 +366,7 @@
               </execution>
               <execution>
                 <id>processes</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/processes.txt</signaturesFiles>
@@ -375,6 +381,7 @@
               </execution>
               <execution>
                 <id>threads</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/threads.txt</signaturesFiles>
@@ -397,6 +404,7 @@
               </execution>
               <execution>
                 <id>tls</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/tls.txt</signaturesFiles>
@@ -414,6 +422,7 @@
               <!-- Lookups and ACL rules must agree on which spellings are one name. -->
               <execution>
                 <id>case</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/case.txt</signaturesFiles>
@@ -434,6 +443,7 @@
               <!-- The modules that every server loads. -->
               <execution>
                 <id>durations</id>
+                <phase>process-test-classes</phase>
                 <goals><goal>testCheck</goal></goals>
                 <configuration>
                   <signaturesFiles>forbidden-apis/durations.txt</signaturesFiles>
