@@ -118,6 +118,8 @@ final class StartupCacheTraining {
         && status != HttpURLConnection.HTTP_NOT_FOUND) {
       // Throws if the request was refused.
       request.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } else {
+      request.disconnect(); // open connections would reach the agent's limit for one client
     }
   }
 
