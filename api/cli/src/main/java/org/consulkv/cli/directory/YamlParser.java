@@ -56,6 +56,9 @@ final class YamlParser {
   private int entries;
   private int mergedEntries;
 
+  /// The number of code points in the file if its last line has no line break, and otherwise -1.
+  private int unterminatedEnd = -1;
+
   private YamlParser() {}
 
   private List<Node> read(String text) {
@@ -96,6 +99,9 @@ final class YamlParser {
   }
 
   private List<Node> documents(String text, LoadSettings settings) {
+    if (!text.endsWith("\n") && !text.endsWith("\r")) {
+      unterminatedEnd = text.codePointCount(0, text.length());
+    }
     events = new Parse(settings).parseString(text).iterator();
     List<Node> documents = new ArrayList<>();
     while (events.hasNext()) {
@@ -147,7 +153,16 @@ final class YamlParser {
             .getTag()
             .map((STANDARD_TAG + "null")::equals)
             .orElse(event.isPlain() && NULLS.contains(event.getValue()));
-    return new Node.Scalar(line, isNull ? "" : event.getValue());
+    return new Node.Scalar(line, isNull ? "" : textOf(event));
+  }
+
+  /// The library adds a line break to a block scalar that ends the file without one. YAML does not.
+  private String textOf(ScalarEvent event) {
+    String value = event.getValue();
+    boolean endsFile = event.getEndMark().orElseThrow().getIndex() == unterminatedEnd;
+    return endsFile && (event.isLiteral() || event.isFolded()) && value.endsWith("\n")
+        ? value.substring(0, value.length() - 1)
+        : value;
   }
 
   private Node binary(String base64) {
@@ -179,7 +194,7 @@ final class YamlParser {
       } else if (event instanceof ScalarEvent key && key.isPlain() && key.getValue().equals("<<")) {
         merge(node(next(), depth + 1), merged);
       } else if (node instanceof Node.Scalar scalar) {
-        String name = event instanceof ScalarEvent key ? key.getValue() : scalar.text();
+        String name = event instanceof ScalarEvent key ? textOf(key) : scalar.text();
         if (children.put(name, node(next(), depth + 1)) != null) {
           throw MalformedFile.duplicate(at, name);
         }

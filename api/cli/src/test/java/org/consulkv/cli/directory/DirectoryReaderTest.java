@@ -62,6 +62,25 @@ class DirectoryReaderTest {
   }
 
   @Test
+  void addsNoLineBreakToABlockScalarThatEndsTheFile() throws IOException {
+    write("a.yml", "first: |\n  😀\nlast: |\n  x\n  y");
+    write("b.yml", "folded: >\n  x\n  y");
+    write("c.yml", "kept: |+\n  x");
+    write("d.yml", "terminated: |\n  x\n");
+    write("e.yml", "quoted: \"x\\n\"");
+    write("f.yml", "indented: |\n  x\n  ");
+    assertThat(read())
+        .containsExactly(
+            "a/first=😀\n",
+            "a/last=x\ny",
+            "b/folded=x y",
+            "c/kept=x",
+            "d/terminated=x\n",
+            "e/quoted=x\n",
+            "f/indented=x\n");
+  }
+
+  @Test
   void ownEntriesAndEarlierMappingsWinInAMerge() throws IOException {
     write("m.yaml", "a: &a {x: 1, y: 1}\nb: &b {y: 2, z: 2}\nc:\n  x: 3\n  <<: [*a, *b]\n");
     assertThat(read()).endsWith("m/c/x=3", "m/c/y=1", "m/c/z=2");
