@@ -69,6 +69,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- ./consul builds in target/launcher, so that it can run at the same time as another build. -->
@@ -409,7 +410,6 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic</arg>
-            <arg>-Werror</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <!-- javac would start with a heap of 8 MB, and spend a fifth of its time collecting it. -->
@@ -601,6 +601,16 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- A later compiler may have new warnings, which must not stop a user's build. -->
+    <profile>
+      <id>later-jdk</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
     </profile>
     <!-- Adds what the gate also runs: the slow tests (@IntegrationTier), all seeds, and the bill of materials. -->
     <profile>
