@@ -286,7 +286,7 @@
             <configuration>
               <projectType>application</projectType>
               <includeProvidedScope>false</includeProvidedScope>
-              <outputDirectory>${dist}/share</outputDirectory>
+              <outputDirectory>${stage}/share</outputDirectory>
               <outputName>sbom.cdx</outputName>
               <outputFormat>json</outputFormat>
               <skipAttach>true</skipAttach>

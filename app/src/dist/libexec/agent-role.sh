@@ -30,9 +30,9 @@ may_configure_server() {
         _path=${_argument#*=}
         if [ -d "$_path" ]; then
           case $* in
-            *-config-format*) cat "$_path"/* ;; # the agent reads files of any name
-            *) cat "$_path"/*.hcl "$_path"/*.json "$_path"/.*.hcl "$_path"/.*.json ;;
-          esac | sets_server && return 0
+            *-config-format*) sets_server "$_path"/* "$_path"/.* ;; # the agent reads files of any name
+            *) sets_server "$_path"/*.hcl "$_path"/*.json "$_path"/.*.hcl "$_path"/.*.json ;;
+          esac && return 0
         elif [ ! -f "$_path" ] || sets_server <"$_path"; then
           return 0
         fi 2>/dev/null
@@ -43,7 +43,7 @@ may_configure_server() {
   return 1
 }
 
-# Succeeds if the HCL or JSON on standard input contains `server = true`, except in lines that are comments.
+# sets_server [FILE...]: succeeds if the HCL or JSON contains `server = true`, except in lines that are comments.
 sets_server() {
-  LC_ALL=C grep -avE '^[[:space:]]*(#|//)' | LC_ALL=C tr -d ' \t\r\n"' | LC_ALL=C grep -qiE 'server[=:][[]?true'
+  LC_ALL=C grep -ahvE -- '^[[:space:]]*(#|//)' "$@" | LC_ALL=C tr -d ' \t\r\n"' | LC_ALL=C grep -qiE 'server[=:][[]?true'
 }

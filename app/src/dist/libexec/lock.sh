@@ -19,7 +19,7 @@ acquire_lock() {
       message=
       sleep 1
     elif [ "$(readlink "$1")" = "$owner" ]; then
-      rm -f "$1"
+      rm -f "$1" || exit
     fi
   done
 }

@@ -53,11 +53,12 @@ hide_java_variables() {
 _descriptors=
 save_for_child_processes() {
   [ -r /proc/$$/environ ] || return 0
+  _assigned='BASH[A-Z0-9_]*|EPOCH[A-Z]*|HISTCMD|IFS|LINENO|OLDPWD|OPTERR|OPTIND|PPID|PS[124]|PWD|S?RANDOM|SHELLOPTS|SHLVL'
   # Only GNU grep has -z. So each variable becomes one line, in which the control character RS stands for a line break.
   _saved=$(
     export LC_ALL=C
     command -p tr '\n\0' '\036\n' </proc/$$/environ |
-      command -p grep -aE '^([^A-Za-z]|[^=]*[^A-Za-z0-9_=]|(IFS|LINENO|OLDPWD|OPTIND|PPID|PS[124]|PWD|SHLVL)=)' |
+      command -p grep -aE "^([^A-Za-z]|[^=]*[^A-Za-z0-9_=]|($_assigned)=)" |
       command -p tr '\036\n' '\n\0' | command -p base64
   )
   if [ ${#_saved} -lt 131000 ]; then # Linux's limit for one variable
@@ -73,12 +74,13 @@ save_for_child_processes() {
 
 # exec_with_name NAME PROGRAM ARGUMENT...: replaces this process by the program, with the name as argument 0, which pidof compares.
 # The class Main sets the name that pgrep compares. Returns if no shell has `exec -a`, or if Java needs argument 0 to find itself.
-# shellcheck disable=SC3038
+# shellcheck disable=SC3038,SC3028
 exec_with_name() {
   [ -L /proc/self/exe ] || return 0
   if (exec -a name) 2>/dev/null; then
     exec -a "$@"
   elif [ -x /bin/bash ]; then # with these options, Bash reads no start-up file
+    export CONSUL_SAVED_SHLVL="${SHLVL+=$SHLVL}" # Bash adds it
     exec /bin/bash --norc -p -c 'exec -a "$0" "$@"' "$@"
   fi
 }

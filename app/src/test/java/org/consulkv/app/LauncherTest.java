@@ -120,6 +120,34 @@ class LauncherTest {
   }
 
   @Test
+  void anInterruptedBuildLeavesNothingThatWasMadeFromTheOldJars() throws Exception {
+    String script =
+        """
+        dist=app/target/dist; mkdir -p $dist/aot; mvn; mkdir $dist/aot; touch $dist/aot/trained $dist/share/sbom.cdx.json
+        mvn; [ -e $dist/share/sbom.cdx.json ]
+        printf '#!/bin/sh\\n/bin/mv "$@"; [ "$1" != -f ]' >../maven/mv; chmod +x ../maven/mv
+        echo other >app/src/consul.jar; mvn || echo interrupted
+        cat $dist/lib/consul.jar; [ ! -e $dist/aot ]; [ ! -e $dist/share/sbom.cdx.json ]
+        """;
+
+    assertThat(withBusyBox(CLONE + script)).endsWith("interrupted\nother\n");
+  }
+
+  @Test
+  void aBuildThatCannotWriteFails() throws Exception {
+    String script =
+        """
+        mkdir app/target; mount -t tmpfs -o nr_inodes=3 none app/target
+        ./consul version || echo "full: $?"
+        rm app/target/*; ln -s 1 app/target/build.lock; mount -o remount,ro app/target
+        ./consul version || echo "read-only: $?"
+        """;
+
+    assertThat(withBusyBox(CLONE + script))
+        .containsSubsequence("the build failed", "full: 1", "read-only: 1");
+  }
+
+  @Test
   void commandsThatStartTogetherBuildOnce() throws Exception {
     assertThat(withBusyBox(CLONE + "./consul one & ./consul two; wait $!"))
         .containsOnlyOnce("building with Maven")
@@ -174,6 +202,46 @@ class LauncherTest {
         """;
 
     assertThat(withBusyBox(script)).contains("a.b=one\ntwo\n").doesNotContain("SAVED");
+  }
+
+  /// Dash has no `exec -a`, so the launcher passes through Bash, which assigns variables.
+  @Test
+  void scriptChecksInheritTheVariablesOfTheUser() throws Exception {
+    String script =
+        """
+        cp -R "$DIST" 'a "b'
+        echo 'check { name = "a" args = ["cp", "/proc/self/environ", "seen"] interval = "1s" }' >a.hcl
+        env -u SHLVL SHELLOPTS=nounset RANDOM=4 JAVA_TOOL_OPTIONS=-Da=b 'a "b/bin/consul' agent -dev \\
+          -enable-script-checks -config-file=a.hcl >log 2>&1 &
+        variables() { found=$(tr '\\0' '\\n' <seen) && [ -n "$found" ]; }; await variables; echo "$found"
+        """;
+
+    assertThat(run("", script).lines())
+        .contains("SHELLOPTS=nounset", "RANDOM=4", "JAVA_TOOL_OPTIONS=-Da=b")
+        .noneMatch(line -> line.matches("(JDK_JAVA_OPTIONS|SHLVL|CONSUL_).*"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-config-dir=., '', server",
+    "-server, -XX:+UseG1GC, server",
+    "-server, -XX:+UseSerialGC,",
+    "-server=false, -XX:+UseSerialGC, client",
+    "-dev, -XX:+UseParallelGC,"
+  })
+  void theSettingsOfACollectorApplyOnlyToIt(String flag, String options, @Nullable String role)
+      throws Exception {
+    Files.writeString(folder.resolve("a.hcl"), "# a comment without a line break");
+    Files.writeString(folder.resolve("b.hcl"), "server = true");
+    String start = "CONSUL_JAVA_OPTS=" + options + " \"$DIST/bin/consul\" agent " + flag;
+
+    String command = withBusyBox("fake_jdk jdk 25; JAVA_HOME=jdk " + start);
+
+    if (role == null) {
+      assertThat(command).doesNotContain("-gc.options");
+    } else {
+      assertThat(command).contains(role + "-gc.options");
+    }
   }
 
   @ParameterizedTest
