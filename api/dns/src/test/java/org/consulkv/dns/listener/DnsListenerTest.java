@@ -36,6 +36,7 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -62,6 +63,7 @@ class DnsListenerTest {
   /// Tests of listeners run on each available transport, and must not omit epoll unnoticed.
   @Test
   @EnabledOnOs(OS.LINUX)
+  @IntegrationTier
   void epollIsAvailableOnLinux() {
     assertThat(SocketTransport.available())
         .containsExactly(SocketTransport.EPOLL, SocketTransport.NIO);
