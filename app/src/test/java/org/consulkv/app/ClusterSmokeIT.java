@@ -61,8 +61,9 @@ class ClusterSmokeIT {
     String service =
         """
         {"Name": "web", "Check": {"TCP": "127.0.0.1:%d", "Interval": "1s"}}\
-        """;
-    put(writer, "agent/service/register", service.formatted(leader.httpPort()));
+        """
+            .formatted(leader.httpPort());
+    put(writer, "agent/service/register", service);
     await(reader, "health/service/web?passing", instances -> instances.contains("service:web"));
     assertThat(watch).isNotDone();
 
