@@ -60,13 +60,17 @@ class SystemTimersTest {
 
   @Test
   void continueAfterATaskThatThrows() throws InterruptedException {
+    var failure = new IllegalStateException("thrown on purpose by a test");
+    var reported = new ConcurrentLinkedQueue<Throwable>();
     var ran = new CountDownLatch(1);
     timers.after(
         Duration.ZERO,
         () -> {
-          throw new IllegalStateException("thrown on purpose by a test");
+          Thread.currentThread().setUncaughtExceptionHandler((_, thrown) -> reported.add(thrown));
+          timers.after(Duration.ofMillis(5), ran::countDown);
+          throw failure;
         });
-    timers.after(Duration.ofMillis(5), ran::countDown);
     assertThat(ran.await(20, SECONDS)).isTrue();
+    assertThat(reported).containsExactly(failure);
   }
 }
