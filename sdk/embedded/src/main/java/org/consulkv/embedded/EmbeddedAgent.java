@@ -66,6 +66,10 @@ public final class EmbeddedAgent implements AutoCloseable {
   /// Another process can take a free port before the agent binds it.
   private static final int BIND_ATTEMPTS = 3;
 
+  static {
+    initializeNettyWithoutJfr();
+  }
+
   private final RunningAgent agent;
   private final Builder builder;
 
@@ -123,6 +127,24 @@ public final class EmbeddedAgent implements AutoCloseable {
       throw e;
     }
     var _ = agent.ended().thenRunAsync(this::close, Thread::startVirtualThread);
+  }
+
+  /// Since 4.2.20, Netty adds a listener to the JDK's flight recorder, which would keep our class
+  /// loader reachable after the last agent is closed. Netty reads the property that prevents this
+  /// only once, so it is removed again. An application that has set it, or has already used the
+  /// same Netty, keeps its events.
+  private static void initializeNettyWithoutJfr() {
+    String property = "io.netty.jfr.enabled";
+    if (System.getProperties().putIfAbsent(property, "false") != null) {
+      return;
+    }
+    try {
+      var _ = Class.forName("io.netty.util.internal.PlatformDependent");
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException("netty-common is missing from the class path", e);
+    } finally {
+      System.clearProperty(property);
+    }
   }
 
   /// Starts a server that keeps its data in memory, like `consul agent -dev`, and waits until it is
