@@ -36,6 +36,8 @@
       --add-opens=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
     </compiler.internals>
     <test.concurrent>true</test.concurrent>
+    <!-- The gate runs these tests at the lowest priority, so they can wait for a processor for many minutes. -->
+    <test.timeout>1h</test.timeout>
   </properties>
 
   <!-- All other modules with classes precede these. -->
