@@ -18,10 +18,13 @@ public final class StateVersion {
   /// Proxies can have access logs, extensions and a mode of mutual TLS. Since 1.1.0.
   public static final int ENVOY_SETTINGS = 2;
 
+  /// Services can register with the cluster instead of an agent. Since 2.1.0.
+  public static final int AGENTLESS = 3;
+
   private StateVersion() {}
 
   /// The latest version that this release supports.
   public static int latest() {
-    return KEY_PROBES;
+    return AGENTLESS;
   }
 }
