@@ -71,6 +71,10 @@ public record NodeCatalog(
           RemoteOperation.read(CatalogCalls.PROXY_DEFAULTS).internal().with(TRUSTS_SERVERS),
           RemoteOperation.read(CatalogCalls.ALIAS).internal(),
           RemoteOperation.read(CatalogCalls.IS_AGENT).internal().shortResult(),
+          RemoteOperation.read(CatalogCalls.VERSION)
+              .internal()
+              .with(RemoteOperation.Trait.IGNORES_TOKEN)
+              .shortResult(),
           RemoteOperation.action(CatalogCalls.HELD).with(UNAUDITED, TRUSTS_SERVERS).shortResult(),
           RemoteOperation.action(CatalogCalls.CHANGE)
               .accepting(LogLimits.DEFAULT_COMMAND_BYTES, AgentPermissions.WRITE_ANY)

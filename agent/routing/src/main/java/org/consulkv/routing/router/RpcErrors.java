@@ -6,6 +6,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -36,6 +37,14 @@ public final class RpcErrors {
   public static boolean foundNoLeader(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof OutageException outage
         && LogErrors.NO_LEADER.equals(outage.getMessage());
+  }
+
+  /// Whether no server has answered a call, and the last one lacked its method: that server is
+  /// starting, or runs an older release. Only a call [without holding][CallOptions#withoutHolding]
+  /// learns this at once.
+  public static boolean isMissingMethod(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof OutageException outage
+        && RpcMethods.isMissing(RetryingCall.toRpcException(outage));
   }
 
   /// Whether another server has received an operation, and has reported this error about it.

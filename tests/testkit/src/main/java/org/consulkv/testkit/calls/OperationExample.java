@@ -103,6 +103,7 @@ public record OperationExample(
                   ADDRESS,
                   1,
                   Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")));
+          case "state.version" -> action("", "");
           case "view.changes" ->
               read(READ_KEYS, "protected", 1, 3, 2, it.prefix(), 3, Message.of(), 5, 16 << 20);
           default -> null;
