@@ -1,6 +1,5 @@
 package org.consulkv.config.security;
 
-import java.net.InetAddress;
 import java.util.List;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
@@ -22,7 +21,6 @@ public record AutoEncryptConfig(
     List<String> addresses,
     boolean forRpc,
     boolean forHttps) {
-  private static final int MAX_NAMES = 100;
 
   public static final AutoEncryptConfig DEFAULT = of(ConfigValues.defaults());
 
@@ -59,21 +57,7 @@ public record AutoEncryptConfig(
   ///
   /// @throws ConfigException with the key and the invalid value
   public static void requireValidNames(List<String> dnsNames, List<String> addresses) {
-    if (dnsNames.size() + addresses.size() > MAX_NAMES) {
-      throw new ConfigException(
-          "auto_encrypt.dns_san and ip_san have more than " + MAX_NAMES + " entries");
-    }
-    for (String name : dnsNames) {
-      if (name.length() > 253 || !name.matches("(\\*\\.)?[\\w-]{1,63}(\\.[\\w-]{1,63})*")) {
-        throw new ConfigException("auto_encrypt.dns_san: \"" + name + "\" is not a DNS name");
-      }
-    }
-    for (String address : addresses) {
-      try {
-        InetAddress _ = InetAddress.ofLiteral(address);
-      } catch (IllegalArgumentException _) {
-        throw new ConfigException("auto_encrypt.ip_san: \"" + address + "\" is not an IP address");
-      }
-    }
+    AlternativeNames.requireValid(
+        "auto_encrypt.dns_san", dnsNames, "auto_encrypt.ip_san", addresses);
   }
 }

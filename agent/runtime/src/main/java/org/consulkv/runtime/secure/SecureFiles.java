@@ -12,6 +12,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,9 +24,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.security.SecureConfig;
 import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
@@ -48,6 +51,11 @@ record SecureFiles(Path directory) {
   static final String JOIN_SERVER = "join-server.json";
   static final String JOIN_CLIENT = "join-client.json";
   static final String CLI = "cli.env";
+
+  /// The additional names of the last certificate that had any, and that certificate. Without this
+  /// file, names that were removed from the configuration could not be told from those of a
+  /// certificate that the operator has installed.
+  private static final String NAMES = "server.names";
 
   /// Settings of the cluster. Written last, so its presence means that the directory is complete.
   static final String CLUSTER = "cluster.hcl";
@@ -167,25 +175,58 @@ record SecureFiles(Path directory) {
     return secrets;
   }
 
-  /// Creates this server's certificate if it is missing. A lifetime shorter than the authority's
-  /// would protect nothing, because the authority's key is in the same directory.
+  /// Creates this server's certificate if it is missing, or if the configuration has other
+  /// additional names than when it was created. A lifetime shorter than the authority's would
+  /// protect nothing, because the authority's key is in the same directory.
+  ///
+  /// For other names the key stays, so that a crash cannot leave a key without its certificate.
   void certify(AgentConfig config) throws IOException, GeneralSecurityException {
-    if (has(CERTIFICATE)) {
+    SecureConfig secure = config.secure();
+    String additional =
+        Stream.concat(
+                secure.dnsNames().stream().map(name -> "DNS:" + name + "\n"),
+                secure.addresses().stream().map(address -> "IP:" + address + "\n"))
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining());
+    boolean exists = has(CERTIFICATE);
+    if (exists && (additional.isEmpty() ? !has(NAMES) : contains(NAMES, namesFile(additional)))) {
       return;
     }
     TlsFiles.requireMatchingKey(path(CA), path(CA_KEY));
-    KeyPair keys = Issuer.newKeys();
+    PublicKey key = exists ? Issuer.parse(read(CERTIFICATE)).getPublicKey() : createKey();
     String name = ServerNames.of(config.node()).toString();
+    List<String> names = union(List.of(name, "localhost"), secure.dnsNames());
     List<String> addresses =
-        Stream.of("127.0.0.1", "::1", config.addresses().advertise()).distinct().toList();
+        union(List.of("127.0.0.1", "::1", config.addresses().advertise()), secure.addresses());
     String certificate =
         Issuer.read(path(CA), path(CA_KEY))
             .sign(
-                CertificateRequest.ofAgent(name, List.of(name, "localhost"), addresses, LIFE),
-                keys.getPublic(),
+                CertificateRequest.ofAgent(name, names, addresses, LIFE),
+                key,
                 InstantSource.system());
+    if (additional.isEmpty()) {
+      write(CERTIFICATE, certificate);
+      DurableFiles.delete(path(NAMES));
+    } else {
+      write(NAMES, additional + certificate);
+      write(CERTIFICATE, certificate);
+    }
+  }
+
+  /// The contents of [#NAMES] if the present certificate was created with these names.
+  private String namesFile(String additionalNames) throws IOException {
+    return additionalNames + read(CERTIFICATE) + "\n";
+  }
+
+  private PublicKey createKey() throws IOException, GeneralSecurityException {
+    KeyPair keys = Issuer.newKeys();
     write(KEY, Issuer.pem(keys.getPrivate()));
-    write(CERTIFICATE, certificate);
+    return keys.getPublic();
+  }
+
+  private static List<String> union(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
   /// Writes the join file for servers or for client agents.

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,9 +19,12 @@ import org.consulkv.config.ConfigFlags;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.address.ListenAddress;
+import org.consulkv.pki.Issuer;
+import org.consulkv.routing.tls.TlsFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SecureModeTest {
@@ -218,6 +222,73 @@ class SecureModeTest {
 
     assertThat(file("join-server.json")).content().contains(gossipKey).doesNotContain("management");
     assertThat(file("server-key.pem")).content().isNotEqualTo(oldKey);
+  }
+
+  @Test
+  void theCertificateFollowsTheAdditionalNamesAndKeepsItsKey() throws Exception {
+    load("first", "server", "secure");
+    List<String> standard = certificateNames();
+    String key = Files.readString(file("server-key.pem"));
+
+    load("first", "server", "secure", "secure-dns-san=*.lb.test", "secure-ip-san=192.0.2.7");
+    assertThat(certificateNames()).containsAll(standard).contains("*.lb.test", "192.0.2.7");
+    Map<Path, String> created = contents();
+    load("first", "server", "secure", "secure-ip-san=192.0.2.7", "secure-dns-san=*.lb.test");
+    assertThat(contents()).isEqualTo(created);
+
+    load("first", "server", "secure", "secure-dns-san=other.test", "secure-dns-san=localhost");
+    assertThat(certificateNames()).contains("other.test").hasSize(standard.size() + 1);
+    load("first", "server", "secure");
+    assertThat(certificateNames()).isEqualTo(standard);
+    assertThat(file("server-key.pem")).hasContent(key);
+    TlsFiles.requireMatchingKey(file("server.pem"), file("server-key.pem"));
+  }
+
+  /// As after a crash between the two files, or after release 2.0 has renewed the certificate.
+  @Test
+  void addsTheNamesToACertificateThatHasLostThem() throws Exception {
+    load("first", "server", "secure");
+    String without = Files.readString(file("server.pem"));
+    load("first", "server", "secure", "secure-dns-san=lb.test");
+    Files.writeString(file("server.pem"), without);
+
+    load("first", "server", "secure", "secure-dns-san=lb.test");
+
+    assertThat(certificateNames()).contains("lb.test");
+  }
+
+  @Test
+  void keepsTheNamesOfACertificateThatTheOperatorHasInstalled() throws Exception {
+    load("first", "server", "secure");
+    load("other", "server", "secure-join=" + file("join-server.json"), "secure-dns-san=own.test");
+    for (String name : List.of("server.pem", "server-key.pem")) {
+      Files.writeString(file(name), Files.readString(folder.resolve("other/secure").resolve(name)));
+    }
+
+    load("first", "server", "secure");
+
+    assertThat(certificateNames()).contains("own.test");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          server secure secure-dns-san=https://lb   | secure_dns_san: "https://lb" is not a DNS name
+          server secure secure-ip-san=lb.test       | secure_ip_san: "lb.test" is not an IP address
+          server secure-dns-san=lb.test             | secure_dns_san needs secure = true
+          secure-join=a.json secure-ip-san=10.0.0.1 | set auto_encrypt.ip_san
+          """)
+  void refusesAdditionalNamesThatItCannotUse(String flags, String message) {
+    assertThatThrownBy(() -> load("first", flags.split(" ", -1))).hasMessageContaining(message);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  private List<String> certificateNames() throws IOException, CertificateException {
+    return Issuer.parse(Files.readString(file("server.pem"))).getSubjectAlternativeNames().stream()
+        .map(name -> String.valueOf(name.get(1)))
+        .toList();
   }
 
   @Test
