@@ -5,15 +5,23 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.environment.AgentException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The data directory, which one agent at a time can lock.
 ///
@@ -25,6 +33,10 @@ public final class DataDirectory implements AutoCloseable {
   /// A directory without this file has the first format. A release that changes a file in a way
   /// that earlier ones would misread writes it first.
   private static final String FORMAT_FILE = "format-version";
+
+  private static final Set<PosixFilePermission> OWNER_ONLY =
+      Set.copyOf(PosixFilePermissions.fromString("rwx------"));
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   private final Path path;
   private final FileChannel channel;
@@ -98,14 +110,49 @@ public final class DataDirectory implements AutoCloseable {
   /// Creates the directory of the log if it is missing, and closes it to other users. Its files
   /// contain all tokens, and Ratis creates them with the default permissions.
   ///
-  /// @throws AgentException if that fails, for example because another user owns the directory
+  /// Only the owner can change a mode. A volume that the agent may use through its group, as after
+  /// a change of the user in Kubernetes, or whose file system has fixed modes, keeps its mode, and
+  /// the agent logs a warning.
+  ///
+  /// @throws AgentException if the agent cannot create or use the directory
   public void protectRaft() {
+    protectRaft(Files::setPosixFilePermissions)
+        .ifPresent(found ->
+            LOG.atWarn()
+                .addKeyValue("directory", raft())
+                .addKeyValue("owner", found.owner().getName())
+                .addKeyValue("group", found.group().getName())
+                .addKeyValue("mode", PosixFilePermissions.toString(found.permissions()))
+                .log(
+                    "cannot restrict the Raft directory to the agent's user; everyone whom its mode"
+                        + " admits can read all tokens. Give the data directory to the agent's user"
+                        + " with chown -R"));
+  }
+
+  /// Replaceable, because a test cannot create files of another user.
+  @FunctionalInterface
+  interface Chmod {
+    void apply(Path path, Set<PosixFilePermission> mode) throws IOException;
+  }
+
+  /// Returns the attributes of the directory if it stays open to other users.
+  Optional<PosixFileAttributes> protectRaft(Chmod chmod) {
     try {
       DurableFiles.createDirectories(raft());
-      Files.setPosixFilePermissions(raft(), PosixFilePermissions.fromString("rwx------"));
+      try {
+        chmod.apply(raft(), OWNER_ONLY);
+      } catch (FileSystemException _) {
+        raft().getFileSystem().provider().checkAccess(raft(), AccessMode.values());
+      }
+      // Some file systems report success, and keep the mode.
+      return Optional.of(Files.readAttributes(raft(), PosixFileAttributes.class))
+          .filter(found -> !OWNER_ONLY.containsAll(found.permissions()));
     } catch (IOException e) {
       throw new AgentException(
-          "cannot restrict the Raft directory to the agent's user: " + FileErrors.describe(e), e);
+          "cannot use the Raft directory: "
+              + FileErrors.describe(e)
+              + "; give the data directory to the agent's user with chown -R",
+          e);
     }
   }
 

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.consulkv.environment.AgentException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DataDirectoryTest {
   @TempDir Path folder;
@@ -22,6 +25,25 @@ class DataDirectoryTest {
       data.protectRaft();
       assertThat(Files.getPosixFilePermissions(data.raft()))
           .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rwxrwx---,true", "rwxrwxrwx,true", "rwx------,false"})
+  void usesALogWhoseModeItCannotChangeAndReportsIfItIsOpen(String mode, boolean isOpen)
+      throws IOException {
+    DataDirectory.Chmod refused =
+        (path, _) -> {
+          throw new FileSystemException(path.toString(), null, "Operation not permitted");
+        };
+    DataDirectory.Chmod ignored = (_, _) -> {};
+    try (DataDirectory data = DataDirectory.open(folder)) {
+      Files.createDirectory(data.raft());
+      Files.setPosixFilePermissions(data.raft(), PosixFilePermissions.fromString(mode));
+
+      assertThat(data.protectRaft(refused).isPresent()).isEqualTo(isOpen);
+      assertThat(data.protectRaft(ignored).isPresent()).isEqualTo(isOpen);
+      assertThat(data.protectRaft(Files::setPosixFilePermissions)).isEmpty();
     }
   }
 
