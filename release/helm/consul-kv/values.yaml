@@ -1,5 +1,8 @@
 # docs/guides/kubernetes.md explains how to install and operate this chart.
 
+# For a parent chart whose dependency has "condition: consul-kv.enabled".
+enabled: true
+
 # The prefix of all resource names. The default is the release name.
 fullnameOverride: ""
 # Labels for all resources.
@@ -17,6 +20,8 @@ image:
 # Both are part of the server certificates. Do not change them after the installation.
 datacenter: dc1
 domain: consul
+# The DNS domain of the Kubernetes cluster, for the names of the Services in the certificates.
+clusterDomain: cluster.local
 
 secure:
   # ACLs, TLS and gossip encryption, as with "consul agent -secure". This cannot change after the installation.
@@ -24,6 +29,54 @@ secure:
   # A Secret with the files of "consul secure init". Without it, the chart generates the secrets once.
   # Set it if you deploy with "helm template" or Argo CD, which would generate different secrets every time.
   existingSecret: ""
+  # The server certificates have the names of the Services and of ingress.hosts. Add those of a load balancer here.
+  extraDnsNames: []
+  extraIpAddresses: []
+
+# Before an installation or upgrade changes anything, a Job starts a separate server with the new values. The Secrets,
+# volumes and service account that the values name must exist by then.
+validation:
+  enabled: true
+
+# Scheduled snapshots. To upload them, also set server.extraConfig.snapshot_agent.command.
+backup:
+  enabled: false
+  interval: 1h
+  retain: 12
+  # A volume claim that all servers can mount (ReadWriteMany). Without it, the snapshots are on the leader's own volume.
+  existingClaim: ""
+
+# The Service for the API and the web interface.
+service:
+  # ClusterIP, NodePort or LoadBalancer. With the last two, it has no DNS port.
+  type: ClusterIP
+  annotations: {}
+  loadBalancerSourceRanges: []
+  # A fixed address for the Service NAME-dns, so that the configuration of CoreDNS outlasts a reinstallation.
+  dnsClusterIP: ""
+
+# An Ingress for the API and the web interface. With secure.enabled, the controller must use HTTPS to the servers.
+ingress:
+  enabled: false
+  className: ""
+  hosts: []
+  # A Secret with the certificate for the hosts.
+  tlsSecret: ""
+  annotations: {}
+
+# Closes the ports for Raft, RPC and gossip to all pods but those of this release. The first three lists have
+# NetworkPolicy peers, such as { namespaceSelector: { matchLabels: { team: shop } } }.
+networkPolicy:
+  enabled: false
+  # The callers of the API, including Prometheus and the Ingress controller. Empty for all.
+  apiFrom: []
+  # The callers of the DNS interface, including CoreDNS. Empty for all.
+  dnsFrom: []
+  # Agents outside this release.
+  agentPeers: []
+  # Egress rules in addition to those for agents and DNS. They must cover the targets of health checks, and the storage
+  # for snapshots. Empty allows all egress.
+  egress: []
 
 # For all pods. Where the platform assigns the user, as OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
@@ -31,7 +84,7 @@ podSecurityContext:
   runAsUser: 100
   runAsGroup: 1000
   fsGroup: 1000
-  fsGroupChangePolicy: OnRootMismatch # otherwise each start makes the secrets on the volume group-readable
+  fsGroupChangePolicy: Always # with OnRootMismatch, a new runAsUser cannot read the files of the former one
   seccompProfile: { type: RuntimeDefault }
 
 server:
@@ -50,6 +103,11 @@ server:
   # Lets a node drain evict a server only while all others are ready.
   disruptionBudget:
     enabled: true
+  # How long a server continues to serve after it is removed from the Service, and how long a rollout waits after a
+  # server is ready. Raise it for a load balancer that takes longer to follow the Service's endpoints.
+  drainSeconds: 5
+  # Servers with a lower number keep their revision, also if their pods are deleted. With 2, only server 2 is updated.
+  updatePartition: 0
   # Whether each server needs its own node: required, preferred or none. affinity.podAntiAffinity replaces this.
   antiAffinity: required
   # A constraint without a labelSelector selects the servers of this release.
@@ -60,7 +118,8 @@ server:
     performance: { raft_multiplier: 1 } # the fastest failover; use 5 on slow machines or networks
     kv_history: { enabled: true }
     ui_config: { enabled: true }
-  # Names of Secrets whose keys are further configuration files (*.hcl or *.json), for example with tokens.
+  # Names of Secrets whose keys are further configuration files (*.hcl or *.json), for example with tokens. All
+  # revisions share a Secret, so create one with a new name instead of changing it.
   extraConfigSecrets: []
   # Environment variables, such as CONSUL_JAVA_OPTS.
   extraEnv: []
@@ -78,6 +137,10 @@ server:
 # A client agent on every node. The other values mean the same as for the servers.
 client:
   enabled: false
+  # A directory on each node, such as /var/lib/consul-kv, in which the agent keeps its services and checks when its pod
+  # is replaced. The chart appends NAMESPACE/NAME. This needs the privileged Pod Security Standard.
+  dataHostPath: ""
+  drainSeconds: 5
   # If you lower the memory limit below the request, lower the request too.
   resources:
     requests: { cpu: 100m, memory: 256Mi }

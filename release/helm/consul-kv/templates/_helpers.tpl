@@ -53,11 +53,23 @@ server.{{ .Values.datacenter }}.{{ .Values.domain }}
 {{ ternary 8501 8500 .Values.secure.enabled }}
 {{- end }}
 
-{{/* The ports of a Service for applications. */}}
-{{- define "consul-kv.servicePorts" -}}
+{{/* The ports of a Service for applications. The argument of the second is the agent's DNS port. */}}
+{{- define "consul-kv.apiServicePort" -}}
 - { name: {{ include "consul-kv.scheme" . }}, port: {{ include "consul-kv.apiPort" . }} }
-- { name: dns-udp, port: 53, targetPort: 8600, protocol: UDP }
-- { name: dns-tcp, port: 53, targetPort: 8600 }
+{{- end }}
+
+{{- define "consul-kv.dnsServicePorts" -}}
+- { name: dns-udp, port: 53, targetPort: {{ . }}, protocol: UDP }
+- { name: dns-tcp, port: 53, targetPort: {{ . }} }
+{{- end }}
+
+{{/* The entries of a map that are not empty. */}}
+{{- define "consul-kv.nonEmpty" -}}
+{{- range $key, $value := . }}
+{{- with $value }}
+{{ $key }}: {{ toJson . }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* The settings of every pod. */}}
@@ -75,10 +87,14 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The settings of every container. */}}
-{{- define "consul-kv.containerDefaults" -}}
+{{- define "consul-kv.image" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end }}
+
+{{/* The settings of every container that does not run as root. */}}
+{{- define "consul-kv.containerDefaults" -}}
+{{ include "consul-kv.image" . }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true

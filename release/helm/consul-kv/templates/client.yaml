@@ -1,18 +1,18 @@
 {{- if .Values.client.enabled }}
 {{- $clients := list . "client" -}}
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "consul-kv.metadata" (list . "-client" "client" dict) | nindent 2 }}
-data: {{- include "consul-kv.config" $clients | nindent 2 }}
----
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {{- include "consul-kv.metadata" (list . "-client" "client" dict) | nindent 2 }}
 spec:
-  # The new agent of a node is ready before the old one stops.
   updateStrategy:
     type: RollingUpdate
+    {{- if .Values.client.dataHostPath }}
+    # Only one agent at a time can use the data directory.
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
+    {{- else }}
+    # The new agent of a node is ready before the old one stops.
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+    {{- end }}
   selector:
     matchLabels: {{- include "consul-kv.selector" $clients | nindent 6 }}
   template: {{- include "consul-kv.agentPod" $clients | nindent 4 }}
@@ -24,5 +24,8 @@ metadata: {{- include "consul-kv.metadata" (list . "-client" "client" dict) | ni
 spec:
   internalTrafficPolicy: Local
   selector: {{- include "consul-kv.selector" $clients | nindent 4 }}
-  ports: {{- include "consul-kv.servicePorts" . | nindent 4 }}
+  ports: {{- include "consul-kv.apiServicePort" . | nindent 4 }}
+    {{- with include "consul-kv.dnsPort" $clients }}
+    {{- include "consul-kv.dnsServicePorts" . | nindent 4 }}
+    {{- end }}
 {{- end }}

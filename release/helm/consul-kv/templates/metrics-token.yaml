@@ -4,11 +4,7 @@ metadata:
 spec:
   {{- include "consul-kv.podDefaults" . | nindent 2 }}
   restartPolicy: OnFailure
-  {{- range $key, $value := pick .Values.server "nodeSelector" "tolerations" }}
-  {{- with $value }}
-  {{ $key }}: {{ toJson . }}
-  {{- end }}
-  {{- end }}
+  {{- include "consul-kv.nonEmpty" (pick .Values.server "nodeSelector" "tolerations") | nindent 2 }}
   containers:
     - name: consul
       {{- include "consul-kv.containerDefaults" . | nindent 6 }}

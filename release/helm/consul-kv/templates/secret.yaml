@@ -14,11 +14,16 @@ them.
 {{- if not .Values.secure.enabled }}
   {{- if .Values.secure.existingSecret }}
     {{- fail "secure.existingSecret needs secure.enabled=true" }}
+  {{- else if or .Values.secure.extraDnsNames .Values.secure.extraIpAddresses }}
+    {{- fail "secure.extraDnsNames and secure.extraIpAddresses need secure.enabled=true" }}
   {{- else if and $installed $hasVolume }}
     {{- fail (printf "secure.enabled cannot be turned off for the data in the volume %s. Install a new release instead" $claim) }}
   {{- end }}
 
 {{- else if .Values.secure.existingSecret }}
+  {{- if and $hasVolume (not $installed) }}
+    {{- fail (printf "secure.existingSecret: the Secret %s does not exist, so no server could start. Create it first" $name) }}
+  {{- end }}
   {{- $keys := list "join-server.json" }}
   {{- if .Values.client.enabled }}
     {{- $keys = append $keys "join-client.json" }}

@@ -1,15 +1,33 @@
 {{- $name := include "consul-kv.name" . }}
 {{- $servers := list . "server" }}
 {{- $replicas := int .Values.server.replicas }}
+{{- $dnsPort := include "consul-kv.dnsPort" $servers }}
+{{- if eq (toJson .Values.enabled) "false" }}
+{{- fail "enabled=false works only in a parent chart: add \"condition: consul-kv.enabled\" to its dependency" }}
+{{- end }}
+{{- if and .Values.backup.existingClaim (not .Values.backup.enabled) }}
+{{- fail "backup.existingClaim needs backup.enabled=true" }}
+{{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-server" $name) }}
 {{- if le (mul 2 $replicas) (int .spec.replicas) }}
 {{- fail (printf "server.replicas: %d of %d servers are no majority, so the cluster would stop. See \"Change the number of servers\" in docs/guides/kubernetes.md" $replicas (int .spec.replicas)) }}
 {{- end }}
-{{- end -}}
+{{- $config := dig "spec" "template" "metadata" "annotations" "consul-kv/00-chart.hcl" "" . }}
+{{- $formerFiles := (lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-server" $name)).data | default dict }}
+{{- range $key, $value := pick $.Values "datacenter" "domain" }}
+{{- $line := regexFind (printf "(?m)^%s += .*$" $key) ($config | default (get $formerFiles "00-chart.hcl")) }}
+{{- if and $line (not (hasSuffix (quote $value) $line)) }}
+{{- fail (printf "%s cannot change from %s, because the servers' certificates contain it. Install a new release instead" $key (regexFind "\".*" $line)) }}
+{{- end }}
+{{- end }}
+{{- if and (hasKey $formerFiles "00-chart.hcl") (or (not $config) (ne .status.currentRevision .status.updateRevision)) }}
+# The pods of chart 2.0 mount this, so it stays unchanged until an upgrade finds that all of them are replaced.
 apiVersion: v1
 kind: ConfigMap
-metadata: {{- include "consul-kv.metadata" (list . "-server" "server" dict) | nindent 2 }}
-data: {{- include "consul-kv.config" $servers | nindent 2 }}
+metadata: {{- include "consul-kv.metadata" (list $ "-server" "server" dict) | nindent 2 }}
+data: {{- toYaml $formerFiles | nindent 2 }}
+{{- end }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -19,6 +37,11 @@ spec:
   serviceName: {{ $name }}-server
   # No server is ready without a majority, so none may wait for another to start. Updates still replace one at a time.
   podManagementPolicy: Parallel
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate: { partition: {{ int .Values.server.updatePartition }} }
+  # The nodes and load balancers add a server to the Service before the next one leaves it.
+  minReadySeconds: {{ int .Values.server.drainSeconds }}
   selector:
     matchLabels: {{- include "consul-kv.selector" $servers | nindent 6 }}
   template: {{- include "consul-kv.agentPod" $servers | nindent 4 }}
@@ -49,13 +72,36 @@ spec:
     - { name: gossip, port: 8301 }
     - { name: {{ include "consul-kv.scheme" . }}, port: {{ include "consul-kv.apiPort" . }} }
 ---
-# The API and DNS of the servers that are ready.
+# The API of the servers that are ready.
+{{- $service := .Values.service }}
+{{- if and $service.loadBalancerSourceRanges (ne $service.type "LoadBalancer") }}
+{{- fail "service.loadBalancerSourceRanges needs service.type=LoadBalancer" }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata: {{- include "consul-kv.metadata" (list . "" "api" dict) | nindent 2 }}
+  {{- include "consul-kv.nonEmpty" (pick $service "annotations") | nindent 2 }}
 spec:
+  {{- include "consul-kv.nonEmpty" (pick $service "type" "loadBalancerSourceRanges") | nindent 2 }}
   selector: {{- include "consul-kv.selector" $servers | nindent 4 }}
-  ports: {{- include "consul-kv.servicePorts" . | nindent 4 }}
+  ports: {{- include "consul-kv.apiServicePort" . | nindent 4 }}
+    {{- /* DNS queries carry no token, so they stay inside the cluster. */}}
+    {{- if and $dnsPort (eq $service.type "ClusterIP") }}
+    {{- include "consul-kv.dnsServicePorts" $dnsPort | nindent 4 }}
+    {{- end }}
+{{- if $dnsPort }}
+---
+# The DNS interface of the servers that are ready. CoreDNS forwards to the address of this Service.
+apiVersion: v1
+kind: Service
+metadata: {{- include "consul-kv.metadata" (list . "-dns" "dns" dict) | nindent 2 }}
+spec:
+  {{- with $service.dnsClusterIP }}
+  clusterIP: {{ quote . }}
+  {{- end }}
+  selector: {{- include "consul-kv.selector" $servers | nindent 4 }}
+  ports: {{- include "consul-kv.dnsServicePorts" $dnsPort | nindent 4 }}
+{{- end }}
 {{- if .Values.server.disruptionBudget.enabled }}
 ---
 apiVersion: policy/v1
