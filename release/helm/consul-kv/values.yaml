@@ -90,7 +90,7 @@ podSecurityContext:
 server:
   # 1, 3, 5 or 7.
   replicas: 3
-  # Kubernetes does not allow changes to these after the installation.
+  # Kubernetes does not allow changes to these after the installation. The guide shows how to enlarge the volumes.
   storage:
     size: 10Gi
     # Empty for the cluster's default storage class.

@@ -34,6 +34,7 @@ class HelmValuesTest {
         "--namespace=consul",
         "--values=src/test/helm/all-values.json",
         "--set=secure.enabled=false,client.enabled=true,monitoring.serviceMonitor.enabled=true",
+        "--set=networkPolicy.enabled=true,ingress.enabled=true,ingress.hosts={consul.test}",
         "--set=server.extraConfig=null,server.resources=null,podSecurityContext=null"
       })
   void passesTheLinter(String option) throws Exception {
@@ -45,8 +46,10 @@ class HelmValuesTest {
     JsonNode all = Integration.json(Files.readString(ALL_VALUES));
     JsonNode schema = Integration.json(Files.readString(CHART.resolve("values.schema.json")));
     List<String> values = new ArrayList<>(values(schema, "").toList());
-    // The first is Helm's own. The second conflicts with existingSecret; HelmChartTest runs it.
-    assertThat(values.removeAll(List.of("/global", "/secure/enabled"))).isTrue();
+    values.removeAll(List.of("/global", "/enabled")); // for a parent chart
+    // Without these, other values are an error. Tests of their own cover them.
+    values.removeAll(
+        List.of("/secure/enabled", "/backup/enabled", "/service/type", "/ingress/hosts"));
     String original = render(all);
     assertThat(render(all)).isEqualTo(original);
 
@@ -82,7 +85,19 @@ class HelmValuesTest {
           datacenter=West Coast                            | datacenter
           monitoring.serviceMonitor.interval=15            | interval
           fullnameOverride=1st                             | set fullnameOverride to
-          server.extraConfig.Ports.https=443               | server.extraConfig.Ports is managed
+          server.extraConfig.Ports.HTTPS=443               | server.extraConfig.ports.https is managed
+          server.extraConfig.ports.serf_lan=-1             | server.extraConfig.ports.serf_lan is managed
+          server.extraConfig.ports=53                      | server.extraConfig.ports must be a map
+          secure.extraDnsNames={https://lb.test}           | extraDnsNames
+          secure.extraIpAddresses={lb.test}                | extraIpAddresses
+          secure.enabled=false,secure.extraDnsNames={lb}   | need secure.enabled=true
+          backup.interval=daily                            | interval
+          backup.existingClaim=snapshots                   | needs backup.enabled=true
+          service.loadBalancerSourceRanges={10.0.0.0/8}    | needs service.type=LoadBalancer
+          ingress.enabled=true                             | ingress.hosts
+          networkPolicy.apiFrom[0].namespace=shop          | namespace
+          client.dataHostPath=data                         | dataHostPath
+          enabled=false                                    | condition: consul-kv.enabled
           client.enabled=true,client.extraConfig.server=1  | client.extraConfig.server is managed
           secure.enabled=false,secure.existingSecret=own   | needs secure.enabled=true
           """)
@@ -105,6 +120,110 @@ class HelmValuesTest {
         .contains("replicas: " + replicas, "bootstrap_expect = " + expected);
   }
 
+  @Test
+  void anUpgradeCannotChangeTheConfigurationOfAnExistingPod() throws Exception {
+    String manifests =
+        helm(0, "template", "--set=client.enabled=true,server.extraConfig.log_level=trace");
+
+    assertThat(manifests).doesNotContain("kind: ConfigMap", "configMap:");
+    assertThat(resource(manifests, "StatefulSet", "consul-server"))
+        .contains("\"log_level\": \"trace\"", "metadata.annotations['consul-kv/10-extra.json']");
+  }
+
+  @Test
+  void theValidationHasTheNewValuesButNoWayIntoTheCluster() throws Exception {
+    String job =
+        resource(helm(0, "template", "--values=" + ALL_VALUES), "Job", "registry-validate-server");
+
+    assertThat(job)
+        .contains("helm.sh/hook: pre-install,pre-upgrade", "registry.test:5000/consul-kv:7")
+        .contains("\"log_level\": \"debug\"", "server-tokens", "-Xmx3g", "\"memory\":\"4Gi\"")
+        .doesNotContain("retry_join", "secure_join", "join-server.json");
+  }
+
+  @Test
+  void theCertificateHasEveryNameThatLeadsToAServer() throws Exception {
+    String manifests = helm(0, "template", "--values=" + ALL_VALUES, "--namespace=infra");
+
+    assertThat(resource(manifests, "StatefulSet", "registry-server"))
+        .contains(
+            "\"registry\"",
+            "\"registry.infra\"",
+            "\"registry.infra.svc\"",
+            "\"registry.infra.svc.k8s.test\"",
+            "\"registry-server.infra.svc\"",
+            "\"*.registry-server.infra.svc\"",
+            "\"consul.example.test\"",
+            "\"lb.test\"",
+            "\"192.0.2.7\"");
+  }
+
+  @Test
+  void theServicesAndThePolicyFollowTheDnsPort() throws Exception {
+    String options =
+        "--set=client.enabled=true,networkPolicy.enabled=true,client.extraConfig.ports.dns=-1,"
+            + "server.extraConfig.ports.dns=";
+
+    assertThat(helm(0, "template", options + "-1"))
+        .contains("\"dns\": -1")
+        .doesNotContain("8600", "name: dns", "consul-dns", "ort: -1");
+    String moved = helm(0, "template", options + "5353");
+    assertThat(resource(moved, "Service", "consul-dns")).contains("targetPort: 5353");
+    assertThat(resource(moved, "NetworkPolicy", "consul")).contains("port: 5353, protocol: UDP");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ClusterIP,true", "NodePort,false", "LoadBalancer,false"})
+  void dnsStaysInsideTheCluster(String type, boolean hasDns) throws Exception {
+    String service =
+        resource(helm(0, "template", "--set=service.type=" + type), "Service", "consul");
+
+    assertThat(service).contains("type: \"" + type + "\"");
+    assertThat(service.contains("port: 53,")).isEqualTo(hasDns);
+  }
+
+  @Test
+  void oneValueSchedulesBackups() throws Exception {
+    assertThat(helm(0, "template")).doesNotContain("snapshot_agent");
+    assertThat(helm(0, "template", "--set=backup.enabled=true")).contains("interval = \"1h\"");
+  }
+
+  @Test
+  void aClientAgentWithAHostDirectoryKeepsItsNameAndNeverRunsTwice() throws Exception {
+    String manifests = helm(0, "template", "--set=client.enabled=true,client.dataHostPath=/data/");
+
+    assertThat(resource(manifests, "DaemonSet", "consul-client"))
+        .contains("path: \"/data/default/consul\"", "-node=$(NODE_NAME)", "maxSurge: 0");
+  }
+
+  @Test
+  void worksAsASubchart() throws Exception {
+    Path parent = folder.resolve("shop");
+    Files.createDirectories(parent.resolve("charts"));
+    Files.createSymbolicLink(parent.resolve("charts/consul-kv"), CHART.toRealPath());
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies: [{ name: consul-kv, version: "*", condition: consul-kv.enabled }]
+        """);
+
+    assertThat(helm(parent, 0, "template", "--set=consul-kv.enabled=true,global.region=west"))
+        .contains("kind: StatefulSet", "helm.sh/hook: pre-upgrade");
+    assertThat(helm(parent, 0, "template", "--set=consul-kv.enabled=false"))
+        .doesNotContain("kind:");
+  }
+
+  private static String resource(String manifests, String kind, String name) {
+    String start = "\nkind: " + kind + "\nmetadata:\n  name: \"" + name + "\"\n";
+    return Stream.of(manifests.split("\n---\n", -1))
+        .filter(resource -> resource.contains(start))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("the chart has no " + kind + " " + name));
+  }
+
   /// Returns the values of a schema as JSON pointers. A group of values has required keys.
   private static Stream<String> values(JsonNode schema, String path) {
     return schema.has("required")
@@ -120,9 +239,17 @@ class HelmValuesTest {
   }
 
   private String helm(int status, String... arguments) throws IOException, InterruptedException {
+    return helm(CHART, status, arguments);
+  }
+
+  private String helm(Path chart, int status, String... arguments)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(Programs.executable("helm")));
     command.addAll(List.of(arguments));
-    command.add(CHART.toString());
+    if (arguments[0].equals("template")) {
+      command.add("consul"); // the name of the release
+    }
+    command.add(chart.toString());
     Path log = folder.resolve("helm.log");
     ProcessBuilder helm =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());

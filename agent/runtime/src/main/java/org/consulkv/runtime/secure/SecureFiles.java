@@ -53,8 +53,8 @@ record SecureFiles(Path directory) {
   static final String CLI = "cli.env";
 
   /// The additional names of the last certificate that had any, and that certificate. Without this
-  /// file, names that were removed from the configuration could not be told from those of a
-  /// certificate that the operator has installed.
+  /// file, names that were removed from the configuration would look like those of a certificate
+  /// that the operator has installed.
   private static final String NAMES = "server.names";
 
   /// Settings of the cluster. Written last, so its presence means that the directory is complete.
