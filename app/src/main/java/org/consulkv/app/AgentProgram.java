@@ -39,6 +39,9 @@ final class AgentProgram {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final int FAILED = 1;
 
+  /// Time in which busy clients of a server that stops can move to another server.
+  private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
+
   /// Time for requests in progress when the agent stops.
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
@@ -146,6 +149,9 @@ final class AgentProgram {
             .ifPresent(
                 server -> HeapGrowth.start(heap, server.capacity()::used, dependencies.timers()));
         int status = watch(agent, autoReload, shutdown);
+        if (agent.server().filter(server -> server.status().peers().size() > 1).isPresent()) {
+          http.drain(DRAIN_TIMEOUT);
+        }
         agent.prepareStop();
         http.stop(REQUEST_TIMEOUT);
         return status;

@@ -357,6 +357,11 @@ public final class HttpServer implements AutoCloseable {
     return listener.addresses();
   }
 
+  /// Makes busy clients close their connections before a stop; see [HttpListener#drain].
+  public void drain(Duration maxWait) {
+    listener.drain(maxWait);
+  }
+
   /// Stops gracefully: closes the listening sockets, answers blocking queries at once, and waits
   /// for other requests in progress.
   public void stop(Duration maxWait) {

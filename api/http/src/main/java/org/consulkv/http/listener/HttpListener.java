@@ -72,7 +72,9 @@ public final class HttpListener implements AutoCloseable {
   /// The Unix sockets that this listener created and has to remove.
   private final Queue<Path> socketFiles = new ConcurrentLinkedQueue<>();
 
-  private final CompletableFuture<Void> drained = new CompletableFuture<>();
+  /// Completes when the last connection closes; replaced for each wait.
+  private volatile CompletableFuture<Void> drained = new CompletableFuture<>();
+
   private volatile @Nullable SslContext tls;
   private volatile boolean stopping;
 
@@ -337,15 +339,32 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
+  /// Prepares a stop: from now on, every HTTP/1 response closes its connection. Waits until no
+  /// connection is left, or for `maxWait`.
+  ///
+  /// [#stop] closes idle connections, and a request that a client sends at that moment fails. That
+  /// is likely for a busy client, which a load balancer keeps on this agent as long as its
+  /// connection lasts. HTTP/2 has GOAWAY for this.
+  public void drain(Duration maxWait) {
+    stopping = true;
+    awaitNoConnections(maxWait);
+  }
+
+  private void awaitNoConnections(Duration maxWait) {
+    var none = new CompletableFuture<Void>();
+    drained = none;
+    if (connectionCount.get() > 0) {
+      none.completeOnTimeout(null, maxWait.toNanos(), TimeUnit.NANOSECONDS).join();
+    }
+  }
+
   /// Stops gracefully: closes the listening sockets, answers blocking queries at once, and waits
   /// for other requests in progress. Connections that are open after `maxWait` are closed.
   public void stop(Duration maxWait) {
     stopping = true;
     bound.forEach(channel -> channel.close().awaitUninterruptibly());
     connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.STOP));
-    if (connectionCount.get() > 0) {
-      drained.completeOnTimeout(null, maxWait.toNanos(), TimeUnit.NANOSECONDS).join();
-    }
+    awaitNoConnections(maxWait);
     close();
   }
 

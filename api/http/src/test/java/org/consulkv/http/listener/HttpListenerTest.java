@@ -337,6 +337,21 @@ class HttpListenerTest {
   }
 
   @Test
+  void answersTheNextRequestOfAnIdleConnectionWhileItDrains() throws Exception {
+    Thread draining;
+    try (RawClient busy = client()) {
+      assertThat(busy.get("/a").answer().status()).isEqualTo(200);
+      listener.drain(Duration.ZERO);
+      draining = Thread.startVirtualThread(() -> listener.drain(Duration.ofMinutes(5)));
+
+      Answer last = busy.get("/b").answer();
+      assertThat(last.status()).isEqualTo(200);
+      assertThat(last.header("Connection")).isEqualTo("close");
+    }
+    assertThat(draining.join(Duration.ofSeconds(20))).as("ends with the last connection").isTrue();
+  }
+
+  @Test
   void refusesMoreConnectionsOfOneClientThanAllowed() throws IOException {
     listener.close();
     listener = start(2);
