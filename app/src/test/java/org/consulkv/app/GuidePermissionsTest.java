@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.consulkv.base.net.MachineName;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
@@ -138,18 +139,19 @@ class GuidePermissionsTest {
   void runsAService() throws IOException, InterruptedException {
     String token = token(GuidePolicies.rules("security.md", "only registers itself"));
     int port = FreePort.next();
+    String id = "web-" + MachineName.VALUE + "-" + port;
     Process command =
         start(token, "services run -name=web -drain=0s -port=%d -- sleep 600".formatted(port));
     try {
-      awaitHealth("web-" + port, "critical");
+      awaitHealth(id, "critical");
       try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
-        awaitHealth("web-" + port, "passing");
+        awaitHealth(id, "passing");
       }
     } finally {
       command.destroy();
       command.waitFor();
     }
-    Await.until(() -> !read("/v1/catalog/service/web").contains("web-" + port));
+    Await.until(() -> !read("/v1/catalog/service/web").contains(id));
   }
 
   @Test

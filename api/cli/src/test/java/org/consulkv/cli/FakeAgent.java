@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -24,6 +25,7 @@ public final class FakeAgent implements AutoCloseable {
   private final Thread server;
   private final Map<String, List<byte[]>> answers = new ConcurrentHashMap<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final List<String> hanging = new CopyOnWriteArrayList<>();
   private final List<String> heads = new CopyOnWriteArrayList<>();
 
   public FakeAgent() {
@@ -53,6 +55,12 @@ public final class FakeAgent implements AutoCloseable {
   /// Prepares the response to all other requests, which is 404 by default.
   public FakeAgent otherwise(int status, String body) {
     return on(ANY, status, body);
+  }
+
+  /// Leaves a request without a response until the client closes its connection.
+  public FakeAgent hangOn(String request) {
+    hanging.add(request);
+    return this;
   }
 
   /// Prepares the exact bytes of a response, after which the connection is closed.
@@ -94,7 +102,11 @@ public final class FakeAgent implements AutoCloseable {
       String request = head.substring(0, head.indexOf(" HTTP/1.1"));
       heads.add(head);
       requests.add(body.isEmpty() ? request : request + " " + body);
-      socket.getOutputStream().write(next(request));
+      if (hanging.contains(request)) {
+        in.transferTo(OutputStream.nullOutputStream());
+      } else {
+        socket.getOutputStream().write(next(request));
+      }
     } catch (IOException e) {
       // The command has closed the connection. Tests check the command's output.
     }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.consulkv.base.net.MachineName;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceInstance;
@@ -110,7 +111,7 @@ class PresenceFaultsTest {
   void aBrokenConnectionReleasesNoLock() throws Exception {
     try (Node node = new Node(NodeSettings.alone(folder)).start()) {
       node.awaitRegistered();
-      Process wrapped = run(node, "-name=wrapped", "--", "sleep", "600");
+      Process wrapped = run(node, "-name=wrapped", "-id=wrapped", "--", "sleep", "600");
       awaitStatus(node, List.of(WRAPPED), "passing");
       String session =
           node.client()
@@ -168,7 +169,9 @@ class PresenceFaultsTest {
         assertThat(output()).contains("is in use already");
       }
 
-      node.client().put("/v1/agent/service/deregister/wrapped-" + port, "").reply();
+      node.client()
+          .put("/v1/agent/service/deregister/wrapped-" + MachineName.VALUE + "-" + port, "")
+          .reply();
       awaitStatus(node, List.of(WRAPPED), "passing");
 
       wrapped.destroy();
@@ -180,7 +183,8 @@ class PresenceFaultsTest {
   @Test
   void servicesRunStartsBeforeItsAgentAndWorksWithHashiCorpConsul() throws Exception {
     try (Node node = new Node(NodeSettings.alone(folder).runningConsul())) {
-      Process wrapped = run(node, "-name=wrapped", "-check-ttl=3s", "-drain=0s", "sleep", "600");
+      Process wrapped =
+          run(node, "-name=wrapped", "-id=wrapped", "-check-ttl=3s", "-drain=0s", "sleep", "600");
       Await.until(TimeLimits.HANG, () -> output().contains("will retry"), this::output);
       node.start();
       awaitStatus(node, List.of(WRAPPED), "passing");

@@ -1,12 +1,7 @@
 package org.consulkv.config.source;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import org.consulkv.base.net.MachineName;
 import org.consulkv.config.address.AddressException;
 import org.consulkv.config.address.AddressTemplate;
 import org.consulkv.config.address.InterfaceAddress;
@@ -18,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; its own lock guards the list.
 public final class Host {
-  public static final String MACHINE_NAME = hostname();
-
   private final String name;
   private final boolean starting;
   private final NetworkInterfaces interfaces;
@@ -32,12 +25,12 @@ public final class Host {
   }
 
   public static Host thisMachine() {
-    return new Host(MACHINE_NAME, true, NetworkInterfaces.ofThisMachine());
+    return new Host(MachineName.VALUE, true, NetworkInterfaces.ofThisMachine());
   }
 
   /// Has no interfaces, because `consul validate` must not depend on the machine that it runs on.
   public static Host forValidation() {
-    return new Host(MACHINE_NAME, false, List::of);
+    return new Host(MachineName.VALUE, false, List::of);
   }
 
   public String name() {
@@ -82,22 +75,5 @@ public final class Host {
       addresses = List.copyOf(interfaces.all());
     }
     return addresses;
-  }
-
-  /// Reads the machine's name from the kernel if possible: resolving it may take seconds.
-  private static String hostname() {
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-    } catch (IOException _) {
-      return resolvedHostname();
-    }
-  }
-
-  private static String resolvedHostname() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException _) {
-      return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
-    }
   }
 }

@@ -2,8 +2,8 @@ package org.consulkv.config.telemetry;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.net.MachineName;
 import org.consulkv.config.source.ConfigValues;
-import org.consulkv.config.source.Host;
 
 /// `telemetry`.
 ///
@@ -49,6 +49,6 @@ public record TelemetryConfig(
   /// The host name under which the JSON repeats the gauges `runtime.*`; empty for none. Consul 1.18
   /// and later put it into their names even if metrics are not exported.
   public String runtimeAlias() {
-    return disableHostname || namesNode() ? "" : Host.MACHINE_NAME;
+    return disableHostname || namesNode() ? "" : MachineName.VALUE;
   }
 }

@@ -169,7 +169,7 @@ public final class Client {
 
     ClientError failed(RequestFailure failure) {
       failureListener.accept(failure);
-      return new ClientError(failure.message(), failure.status() == 429);
+      return new ClientError(failure.message(), failure.status());
     }
 
     void addWrite() {

@@ -3,20 +3,33 @@ package org.consulkv.cli.client;
 /// A request that failed or was answered with an unexpected status. The message names the request
 /// and the reason.
 public final class ClientError extends RuntimeException {
-  private final boolean refusal;
+  private static final int OTHER_FAILURE = -1;
+
+  private final int status;
 
   public ClientError(String message) {
-    this(message, false);
+    this(message, OTHER_FAILURE);
   }
 
-  ClientError(String message, boolean refusal) {
+  /// @param status that of the response, or [RequestFailure#NO_RESPONSE]
+  public ClientError(String message, int status) {
     super(message, null, false, false);
-    this.refusal = refusal;
+    this.status = status;
+  }
+
+  /// The status of the response; 0 or less if the error has another cause.
+  public int status() {
+    return status;
   }
 
   /// Whether a limit has refused the request, with status 429.
   public boolean isRefusal() {
-    return refusal;
+    return status == 429;
+  }
+
+  /// Whether the connection or the agent has failed, so that another attempt may succeed.
+  public boolean isTransient() {
+    return status == RequestFailure.NO_RESPONSE || status >= 500;
   }
 
   /// The message, which is never null.

@@ -22,7 +22,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP request. It can be sent once.
+/// An HTTP request. Sending it again opens a new connection.
 ///
 /// Threading: confined to one thread.
 public final class Request {

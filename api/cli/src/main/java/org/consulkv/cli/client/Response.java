@@ -220,7 +220,8 @@ public final class Response implements AutoCloseable {
   /// Returns the error for a body that could not be read.
   public static ClientError readError(IOException e) {
     return new ClientError(
-        e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()));
+        e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()),
+        RequestFailure.NO_RESPONSE);
   }
 
   /// Reads the next element of the JSON array in the body, which may be larger than the memory.

@@ -19,7 +19,7 @@ final class NextSteps {
       No such token
       Give the AccessorID of the token, as "consul acl token list" shows it.
       No service registered with ID|Unknown service ID
-      Give the ID of an instance on this agent; "consul catalog service NAME" lists IDs and nodes.
+      Give the ID of an instance on this agent; "consul catalog service NAME" lists IDs and nodes. For the node _agentless, give -agentless.
       Interval must be > 0
       Add an interval to the check, such as interval = "10s".
       No node found with name|Could not find a coordinate

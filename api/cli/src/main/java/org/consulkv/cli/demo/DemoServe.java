@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
@@ -16,6 +17,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.process.Presence;
+import org.consulkv.cli.services.Placement;
 import org.consulkv.cli.services.ServiceRegistration;
 
 /// `consul demo serve`. One process serves and holds the presence, so that a crash leaves a
@@ -23,7 +25,8 @@ import org.consulkv.cli.services.ServiceRegistration;
 ///
 /// Threading: the command's thread waits for an interrupt; others serve and send the heartbeats.
 public final class DemoServe extends ClientCommand {
-  private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+  private static final Duration TTL = Duration.ofSeconds(15);
+  private static final Duration HEARTBEAT = TTL.dividedBy(3);
   private static final Duration DRAIN = Duration.ofMillis(500);
 
   private final Flag id = flags.string("id", "ID", "ID of the instance").byDefault("web-4");
@@ -50,7 +53,7 @@ public final class DemoServe extends ClientCommand {
     if (port.number() < 1 || port.number() > 0xffff) {
       return terminal.fail("-port must be from 1 to 65535");
     }
-    var registration = new ServiceRegistration(client, definition());
+    var registration = new ServiceRegistration(client, definition(), TTL, Placement.DEFAULT);
     try (var interrupt = InterruptHandler.watch(Traffic.TIMEOUT.plus(DRAIN));
         var presence =
             new Presence(
@@ -64,7 +67,7 @@ public final class DemoServe extends ClientCommand {
       interrupt.exitWith(ExitCode.OK);
       interrupt.interrupted().join();
       presence.stop();
-      registration.deregister();
+      registration.deregister(presence::close);
       RetryDelay.REAL.pause(DRAIN);
       return ExitCode.OK;
     } catch (IOException e) {
@@ -81,7 +84,7 @@ public final class DemoServe extends ClientCommand {
         new JsonObject()
             .put("CheckID", ServiceRegistration.checkId(id.text()))
             .put("Name", "Process")
-            .put("TTL", "15s");
+            .put("TTL", GoDuration.format(TTL));
     JsonObject http =
         new JsonObject()
             .put("CheckID", ServiceRegistration.checkId(id.text()) + ":http")

@@ -18,17 +18,21 @@ final class Lease {
   /// Time for the last signal to take effect.
   private static final Duration MARGIN = Duration.ofSeconds(1);
 
+  /// More than two reads take that each wait for a second.
+  private static final Duration OVERDUE = Duration.ofSeconds(3);
+
   private static final long DEFAULT_DELAY_SECONDS = 15;
   private static final long MAX_DELAY_SECONDS = 60;
 
   private final Duration lockDelay;
-  private volatile long confirmedNanos;
+  private volatile long confirmedNanos; // written under this object's lock
 
   /// @param retries how many requests in a row may fail; each one above the default adds a second
   ///   to the lock delay, up to the maximum that servers allow
   Lease(long retries) {
     long further = Math.clamp(retries - Lock.RETRIES, 0, MAX_DELAY_SECONDS - DEFAULT_DELAY_SECONDS);
     lockDelay = Duration.ofSeconds(DEFAULT_DELAY_SECONDS + further);
+    confirmedNanos = System.nanoTime() - lockDelay.toNanos();
   }
 
   /// The lock delay that the session must have.
@@ -51,13 +55,33 @@ final class Lease {
         throw e;
       }
       RetryDelay.REAL.pause(wait);
-      sentNanos = System.nanoTime();
-      held = contender.holdsKey();
+      return confirmHolder(contender);
     }
     if (held) {
-      confirmedNanos = sentNanos;
+      extend(sentNanos);
     }
     return held;
+  }
+
+  /// Like [#confirm], with only the request for the key's holder. It may run beside other calls.
+  boolean confirmHolder(LockContender contender) {
+    long sentNanos = System.nanoTime();
+    boolean held = contender.holdsKey();
+    if (held) {
+      extend(sentNanos);
+    }
+    return held;
+  }
+
+  private synchronized void extend(long sentNanos) {
+    if (sentNanos - confirmedNanos > 0) {
+      confirmedNanos = sentNanos;
+    }
+  }
+
+  /// Whether the last confirmation is older than it is while reads succeed.
+  boolean isOverdue() {
+    return System.nanoTime() - confirmedNanos > OVERDUE.toNanos();
   }
 
   /// The time until the program must be killed; negative afterwards.

@@ -15,6 +15,8 @@ public final class Lock extends ClientCommand {
   /// The default of `-monitor-retry`.
   static final int RETRIES = 3;
 
+  private final Flag agentless =
+      flags.toggle("agentless", "Keeps the lock if the agent fails or leaves the cluster");
   private final Flag childExitCode =
       flags.toggle("child-exit-code", "Exits with status 2 if PROGRAM fails");
   private final Flag monitorRetry =
@@ -67,11 +69,15 @@ public final class Lock extends ClientCommand {
         child processes are terminated as soon as the lock is lost or cannot be
         confirmed.
 
+        With -agentless, or if the agent has that setting, the session belongs to no
+        agent's node, so -http-addr may be a load balancer.
+
         The exit status is 1 if the lock was not acquired or was lost. A failure of
         PROGRAM counts only with -child-exit-code.
         """,
         "consul lock -timeout=1m -child-exit-code locks/backup ./backup.sh",
-        "consul lock -n=3 locks/workers ./worker.sh");
+        "consul lock -n=3 locks/workers ./worker.sh",
+        "consul lock -agentless -http-addr=consul.example.com:8500 locks/cron ./cron.sh");
   }
 
   @Override
@@ -101,6 +107,6 @@ public final class Lock extends ClientCommand {
             passStdin.isOn(),
             childExitCode.isOn(),
             verbose.isOn());
-    return new LockRun(plan, new LockRequests(client), terminal).run();
+    return new LockRun(plan, new LockRequests(client, agentless.isOn()), terminal).run();
   }
 }

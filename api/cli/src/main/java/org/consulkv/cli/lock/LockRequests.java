@@ -10,10 +10,16 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Retry;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.services.Placement;
 
 /// The requests that locks consist of. Reads are consistent, so that the answer of a former leader
 /// is never used.
+///
+/// Each request is repeated briefly if its agent fails, because a load balancer may have chosen one
+/// that is restarting. That is safe also after a lost response: a session can acquire and release
+/// twice, a compare-and-set fails and its caller reads again, and an unused session expires.
 ///
 /// Threading: thread-safe.
 final class LockRequests {
@@ -21,10 +27,18 @@ final class LockRequests {
   /// which an agent holds a request during an election.
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration RETRIES = Duration.ofSeconds(1);
+
+  /// Leaves time for further attempts if the connection of a renewal hangs.
+  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(5);
+
   private final Client client;
+  private final boolean agentless;
   private volatile Supplier<Duration> refusalWait = () -> TIMEOUT;
 
-  LockRequests(Client client) {
+  /// @param agentless whether sessions belong to the virtual node, whatever the agent's setting
+  LockRequests(Client client, boolean agentless) {
+    this.agentless = agentless;
     this.client = client.withTimeout(TIMEOUT);
   }
 
@@ -33,12 +47,22 @@ final class LockRequests {
     refusalWait = limit;
   }
 
-  private Response send(Request request) {
-    return request.waitingAtMost(refusalWait.get()).send();
+  private Response send(Request request, int... statuses) {
+    return repeat(request.waitingAtMost(refusalWait.get()), statuses);
   }
 
   private Response sendOk(Request request) {
-    return request.waitingAtMost(refusalWait.get()).sendOk();
+    return send(request, 200);
+  }
+
+  private static Response repeat(Request request, int... statuses) {
+    return Retry.during(RETRIES, () -> sendOnce(request, statuses));
+  }
+
+  private static Response sendOnce(Request request, int... statuses) {
+    Response response = request.send();
+    response.expect(statuses);
+    return response;
   }
 
   /// The fields of a key that locks need.
@@ -64,26 +88,41 @@ final class LockRequests {
   /// Reads a key when its index is above the given one, or when the time is up. With index 0 or no
   /// time, returns at once.
   ReadResult read(String key, long index, Duration wait) {
-    return found(get(key, wait), index, wait);
+    return found(key, false, index, wait);
   }
 
   /// Reads all keys under a prefix like [#read].
   ReadResult list(String prefix, long index, Duration wait) {
-    return found(get(prefix, wait).param("recurse", ""), index, wait);
+    return found(prefix, true, index, wait);
   }
 
-  private Request get(String key, Duration wait) {
-    return client.withTimeout(TIMEOUT.plus(wait)).get("/v1/kv/" + PercentEncoding.key(key));
+  private Request get(String key, boolean recurse, Duration wait) {
+    Request request =
+        client.withTimeout(TIMEOUT.plus(wait)).get("/v1/kv/" + PercentEncoding.key(key));
+    request.paramIf(recurse, "recurse", "");
+    return request.param("consistent", "");
   }
 
-  private ReadResult found(Request request, long index, Duration wait) {
-    request.param("consistent", "");
+  private Response await(String key, boolean recurse, long index, Duration wait) {
     if (index > 0 && wait.isPositive()) {
-      request.param("index", Long.toUnsignedString(index));
-      request.param("wait", Math.max(1, wait.toMillis()) + "ms");
+      Request blocking =
+          get(key, recurse, wait)
+              .param("index", Long.toUnsignedString(index))
+              .param("wait", Math.max(1, wait.toMillis()) + "ms");
+      try {
+        return sendOnce(blocking.waitingAtMost(refusalWait.get()), 200, 404);
+      } catch (ClientError e) {
+        if (!e.isTransient()) {
+          throw e;
+        }
+        // The retries do not wait, because the time may be used up.
+      }
     }
-    Response response = send(request);
-    response.expect(200, 404);
+    return send(get(key, recurse, Duration.ZERO), 200, 404);
+  }
+
+  private ReadResult found(String key, boolean recurse, long index, Duration wait) {
+    Response response = await(key, recurse, index, wait);
     long answered = Response.parseIndex(response.header("X-Consul-Index"));
     List<Pair> pairs = new ArrayList<>();
     if (response.status() == 200) {
@@ -108,8 +147,8 @@ final class LockRequests {
       parts.add(new JsonObject().put("Verb", "get").put("Key", other));
     }
     parts.replaceAll(part -> new JsonObject().put("KV", part));
-    Response response = send(client.put("/v1/txn").param("consistent", "").jsonBody(parts));
-    response.expect(200, 409);
+    Response response =
+        send(client.put("/v1/txn").param("consistent", "").jsonBody(parts), 200, 409);
     List<Pair> pairs = new ArrayList<>();
     response.object().objects("Results").forEach(it -> pairs.add(pair(it.object("KV"))));
     return new ReadResult(pairs, 0);
@@ -169,6 +208,9 @@ final class LockRequests {
             .put("TTL", ttl.toSeconds() + "s")
             .put("LockDelay", lockDelay.toSeconds() + "s")
             .put("Behavior", behavior);
+    if (agentless) {
+      session.put("Node", Placement.NODE);
+    }
     Response response = sendOk(client.put("/v1/session/create").jsonBody(session));
     if (response.json() instanceof JsonObject created && !created.text("ID").isEmpty()) {
       return created.text("ID");
@@ -178,14 +220,13 @@ final class LockRequests {
 
   /// @return false if the session no longer exists
   boolean renewSession(String session) {
-    Response response =
-        client.put("/v1/session/renew/" + session).waitingAtMost(Duration.ZERO).send();
-    response.expect(200, 404);
+    Request request = client.withTimeout(RENEWAL_TIMEOUT).put("/v1/session/renew/" + session);
+    Response response = repeat(request.waitingAtMost(Duration.ZERO), 200, 404);
     response.close();
     return response.status() == 200;
   }
 
   void destroySession(String session) {
-    client.put("/v1/session/destroy/" + session).sendOk().close();
+    repeat(client.put("/v1/session/destroy/" + session), 200).close();
   }
 }

@@ -152,6 +152,7 @@ final class LockRun {
     environment.put("CONSUL_LOCK_HELD", "true");
     try (ChildProcess child = ChildProcess.start(plan.command(), environment, plan.passInput())) {
       startDaemon("monitor", () -> monitor(contender));
+      startDaemon("hedge", () -> hedge(contender));
       return supervise(child, interruptHandler);
     } catch (IOException e) {
       return terminal.fail("Error executing handler: " + e.getMessage());
@@ -209,6 +210,27 @@ final class LockRun {
       }
     }
     lost.complete(null);
+  }
+
+  /// Asks on new connections while the monitor's read hangs, as one to a machine that has vanished
+  /// behind a load balancer does. Its timeout is longer than the lease, and a shorter one would end
+  /// the lock when servers are merely slow.
+  private void hedge(LockContender contender) {
+    while (sleepBeforeRetry() && !lost.isDone()) {
+      if (lease.isOverdue()) {
+        startDaemon("confirm", () -> confirmHolder(contender));
+      }
+    }
+  }
+
+  private void confirmHolder(LockContender contender) {
+    try {
+      if (!lease.confirmHolder(contender)) {
+        lost.complete(null);
+      }
+    } catch (ClientError e) {
+      logVerbose("Lock not confirmed: " + e.text());
+    }
   }
 
   private static boolean sleepBeforeRetry() {

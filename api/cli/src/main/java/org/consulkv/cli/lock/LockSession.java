@@ -41,18 +41,16 @@ final class LockSession implements AutoCloseable {
     return id;
   }
 
-  /// Retries failed renewals until the session's TTL has passed.
+  /// Retries failed renewals without a limit. While the session exists, the [Lease] alone decides
+  /// how long the lock may be used.
   private void renew() {
-    long renewedNanos = System.nanoTime();
     boolean alive = true;
     Duration pause = TTL.dividedBy(2);
     while (alive && !isClosedWithin(pause)) {
       try {
         alive = kv.renewSession(id);
-        renewedNanos = System.nanoTime();
         pause = TTL.dividedBy(2);
-      } catch (ClientError e) {
-        alive = System.nanoTime() - renewedNanos < TTL.toNanos();
+      } catch (ClientError _) {
         pause = Duration.ofSeconds(1);
       }
     }

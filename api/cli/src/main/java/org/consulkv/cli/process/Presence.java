@@ -41,6 +41,9 @@ public final class Presence implements AutoCloseable {
   /// The pause after the last attempt to open the request; zero if it has succeeded.
   private volatile Duration retry = Duration.ZERO;
 
+  /// The same for heartbeats; confined to their thread.
+  private Duration beatRetry = Duration.ZERO;
+
   /// @param heartbeat sends one heartbeat with a timeout, or throws a [ClientError]
   /// @param request creates the request of a heartbeat, without a timeout
   public Presence(
@@ -72,14 +75,21 @@ public final class Presence implements AutoCloseable {
   private Duration beat() {
     try {
       heartbeat.run();
+      beatRetry = Duration.ZERO;
       if (retry.isZero()) {
         succeeded();
       }
       return interval;
     } catch (ClientError e) {
       failed(e);
-      return LAST_RETRY;
+      beatRetry = longer(beatRetry);
+      return beatRetry;
     }
+  }
+
+  /// The first retries are quick, because a load balancer may send them to another agent.
+  private static Duration longer(Duration pause) {
+    return Collections.min(List.of(pause.multipliedBy(2).plus(FIRST_RETRY), LAST_RETRY));
   }
 
   private synchronized void failed(ClientError error) {
@@ -111,7 +121,7 @@ public final class Presence implements AutoCloseable {
       return FIRST_RETRY;
     } catch (ClientError e) {
       failed(e);
-      retry = Collections.min(List.of(retry.multipliedBy(2).plus(FIRST_RETRY), LAST_RETRY));
+      retry = longer(retry);
       return retry;
     }
   }

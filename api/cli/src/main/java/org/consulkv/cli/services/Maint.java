@@ -21,6 +21,8 @@ public final class Maint extends ClientCommand {
   private static final String NODE_CHECK = "_node_maintenance";
   private static final String SERVICE_CHECK = "_service_maintenance:";
 
+  private final Flag agentless =
+      Placement.declare(flags, "Applies to agentless instances, through any agent");
   private final Flag disable = flags.toggle("disable", "Disables maintenance mode");
   private final Flag enable = flags.toggle("enable", "Enables maintenance mode");
   private final Flag node =
@@ -51,6 +53,7 @@ public final class Maint extends ClientCommand {
         """,
         "consul maint -enable -service=web-1 -reason='disk replacement'",
         "consul maint -disable -service=web-1",
+        "consul maint -enable -agentless -service=database",
         "consul maint -enable -node=db-2 -reason='kernel update'");
   }
 
@@ -65,6 +68,9 @@ public final class Maint extends ClientCommand {
     if (node.isSet() && node.text().isEmpty()) {
       return terminal.fail("-node requires the name of a node");
     }
+    if (agentless.isOn() && node.isSet()) {
+      return terminal.fail("Only one of -agentless or -node may be provided");
+    }
     if (!enable.isOn() && !disable.isOn()) {
       if (service.isSet()) {
         return terminal.fail("-service requires -enable or -disable");
@@ -76,13 +82,17 @@ public final class Maint extends ClientCommand {
 
   private int change(Client client, Terminal terminal) {
     boolean ofNode = service.text().isEmpty();
+    if (ofNode && agentless.isOn()) {
+      return terminal.fail("-agentless requires -service with the ID of an instance");
+    }
+    Placement placement = ofNode || node.isSet() ? Placement.DEFAULT : Placement.of(agentless);
     String what = ofNode ? "node" : "service";
     Request request = request(client).param("enable", enable.isOn() ? "true" : "false");
     if (enable.isOn()) {
       request.param("reason", reason.text());
     }
     try {
-      request.sendOk().close();
+      placement.change(client, request);
     } catch (ClientError e) {
       String verb = enable.isOn() ? "enabling " : "disabling ";
       return terminal.fail("Error " + verb + what + " maintenance: " + e.text());
@@ -105,11 +115,17 @@ public final class Maint extends ClientCommand {
   }
 
   private int show(Client client, Terminal terminal) {
-    JsonObject config = client.get("/v1/agent/self").sendOk().object().object("Config");
-    JsonObject checks = client.get("/v1/agent/checks").sendOk().object();
+    Placement placement = Placement.of(agentless);
+    String ownNode =
+        placement == Placement.AGENTLESS
+            ? Placement.NODE
+            : client.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
+    JsonObject checks = placement.read(client.get("/v1/agent/checks"));
     List<JsonObject> found = new ArrayList<>();
     for (String id : checks.names()) {
-      found.add(checks.object(id).put("Node", config.text("NodeName")).put("CheckID", id));
+      JsonObject check = checks.object(id);
+      String nodeName = check.text("Node").equals(Placement.NODE) ? Placement.NODE : ownNode;
+      found.add(check.put("Node", nodeName).put("CheckID", id));
     }
     return print(found, terminal);
   }

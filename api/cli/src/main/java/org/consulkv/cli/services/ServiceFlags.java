@@ -13,6 +13,7 @@ import org.consulkv.cli.json.JsonObject;
 /// The flags that describe one instance of a service.
 final class ServiceFlags {
   private final Flag address;
+  private final Flag agentless;
   private final Flag id;
   private final Flag kind;
   private final Flag meta;
@@ -26,9 +27,8 @@ final class ServiceFlags {
   ServiceFlags(FlagSet flags, String defaultId) {
     address =
         flags.string("address", "HOST", "Address of the instance, if it differs from the node's");
-    id =
-        flags.string(
-            "id", "ID", "Identifies the instance on this agent; " + defaultId + " if omitted");
+    agentless = Placement.declare(flags, "Registers with the cluster instead of this agent");
+    id = flags.string("id", "ID", "Identifies the instance; " + defaultId + " if omitted");
     kind =
         flags.string(
             "kind", "KIND", "Role in a service mesh, such as mesh-gateway; omit it otherwise");
@@ -40,6 +40,10 @@ final class ServiceFlags {
     taggedAddress =
         flags.list(
             "tagged-address", "NAME=ADDRESS", "Adds a named address, such as wan=203.0.113.7:443");
+  }
+
+  Placement placement() {
+    return Placement.of(agentless);
   }
 
   boolean hasName() {

@@ -5,7 +5,6 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -18,6 +17,8 @@ import org.consulkv.cli.json.JsonObject;
 public final class ServicesDeregister extends ClientCommand {
   private final Flag id =
       flags.string("id", "ID", "ID of the instance; by default, the ID is the service name");
+  private final Flag agentless =
+      Placement.declare(flags, "Removes an agentless instance, through any agent");
 
   private final HclReader hcl;
 
@@ -36,7 +37,8 @@ public final class ServicesDeregister extends ClientCommand {
         request is for the agent itself, so -datacenter and -stale have no effect.
         """,
         "consul services deregister -id=web-1",
-        "consul services deregister web.hcl");
+        "consul services deregister web.hcl",
+        "consul services deregister -agentless -id=database");
   }
 
   @Override
@@ -54,16 +56,12 @@ public final class ServicesDeregister extends ClientCommand {
     for (String file : arguments) {
       ServiceFile.explainName(file, "To remove an instance by its ID, give -id=", terminal);
       for (JsonObject service : ServiceFile.read(file, hcl)) {
-        String own = JsonObject.textOf(service.find("ID"));
-        ids.add(own.isEmpty() ? JsonObject.textOf(service.find("Name")) : own);
+        ids.add(Placement.idOf(service));
       }
     }
     for (String service : ids) {
       try {
-        client
-            .put("/v1/agent/service/deregister/" + PercentEncoding.segment(service))
-            .sendOk()
-            .close();
+        Placement.of(agentless).change(client, Placement.deregistration(client, service));
       } catch (ClientError e) {
         return terminal.fail(
             "Error deregistering service " + Quoting.go(service) + ": " + e.text());

@@ -35,10 +35,14 @@ public final class ServicesRegister extends ClientCommand {
         directories with service blocks in HCL or JSON. Only files can define health
         checks. With files, the options that describe a service have no effect.
 
+        With -agentless, or if the agent has that setting, the instance outlives the
+        agent, the servers run its checks, and its ID must be unique in the datacenter.
+
         The request is for the agent itself, so -datacenter and -stale have no effect.
         """,
         "consul services register -name=web -port=8080 -tag=v2",
-        "consul services register web.hcl");
+        "consul services register web.hcl",
+        "consul services register -agentless database.hcl");
   }
 
   @Override
@@ -77,12 +81,21 @@ public final class ServicesRegister extends ClientCommand {
     }
     for (JsonObject service : services) {
       String shown = JsonObject.textOf(service.find("Name"));
+      Placement placement;
       try {
-        client.put("/v1/agent/service/register").jsonBody(service).sendOk().close();
+        placement =
+            serviceFlags
+                .placement()
+                .register(client, client.put("/v1/agent/service/register"), service);
       } catch (ClientError e) {
         return terminal.fail("Error registering service " + Quoting.go(shown) + ": " + e.text());
       }
       terminal.print("Registered service: " + shown);
+      if (placement == Placement.AGENTLESS && Placement.idOf(service).equals(shown)) {
+        terminal.hint(
+            "The name is also the ID, which is unique in the datacenter. Give each further"
+                + " instance an ID of its own, or it replaces this one.");
+      }
       if (arguments.isEmpty()
           && service.find("Tags") instanceof List<?> tags
           && tags.size() == 1

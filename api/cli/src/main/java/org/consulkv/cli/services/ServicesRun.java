@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.consulkv.base.net.MachineName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
@@ -48,9 +48,9 @@ public final class ServicesRun extends ClientCommand {
   private static final int CONNECT_MILLIS = 200;
 
   /// The time for the requests to the agent after an interrupt.
-  private static final Duration REQUESTS = Duration.ofSeconds(30);
+  private static final Duration REQUESTS = Duration.ofSeconds(45);
 
-  private final ServiceFlags serviceFlags = new ServiceFlags(flags, "NAME-PORT");
+  private final ServiceFlags serviceFlags = new ServiceFlags(flags, "NAME-HOST-PORT");
   private final Flag http = flags.string("http", "URL", "Adds an HTTP health check of this URL");
   private final Map<String, Flag> probes =
       Map.of(
@@ -101,13 +101,19 @@ public final class ServicesRun extends ClientCommand {
         The instance is healthy once PROGRAM listens on -port. It leaves discovery
         within milliseconds when PROGRAM or this command dies, and is registered again
         if the agent loses it. Add a health check to notice a PROGRAM that hangs.
+        HOST in the default ID is -address, or else the name of this machine.
+
+        With -agentless, or if the agent has that setting, the instance belongs to no
+        agent, so -http-addr may be a load balancer. The servers then run the health
+        checks: give them an address that they can reach, not localhost.
 
         On SIGTERM the instance leaves discovery first, and PROGRAM gets the signal
         after -drain. The exit status is that of PROGRAM; it is 127 if PROGRAM cannot
         be started, and 1 if the agent refuses the instance.
         """,
         "consul services run -name=web -port=8080 -- ./web",
-        "consul services run -name=api -port=9000 -http=http://localhost:9000/up -- ./api");
+        "consul services run -name=api -port=9000 -http=http://localhost:9000/up -- ./api",
+        "consul services run -agentless -name=web -address=10.0.0.5 -port=8080 -- ./web");
   }
 
   @Override
@@ -115,7 +121,8 @@ public final class ServicesRun extends ClientCommand {
     if (program.isEmpty()) {
       return terminal.fail("Missing PROGRAM: write it after the options and --");
     }
-    var registration = new ServiceRegistration(client, definition());
+    var registration =
+        new ServiceRegistration(client, definition(), ttl.duration(), serviceFlags.placement());
     Duration stopTime = notNegative(drain).plus(notNegative(killAfter)).plus(REQUESTS);
     boolean awaitsPort = awaitPort.isOn() && serviceFlags.port() > 0;
     if (awaitsPort && hosts().anyMatch(this::acceptsConnections)) {
@@ -179,7 +186,7 @@ public final class ServicesRun extends ClientCommand {
     JsonObject service = serviceFlags.definition();
     if (service.find("ID") == null) {
       String port = serviceFlags.port() == 0 ? "" : "-" + serviceFlags.port();
-      service.put("ID", JsonObject.textOf(service.find("Name")) + port);
+      service.put("ID", JsonObject.textOf(service.find("Name")) + "-" + idHost() + port);
     }
     String id = JsonObject.textOf(service.find("ID"));
     if (id.matches("(.*/)?\\.{0,2}(/.*)?")) {
@@ -212,6 +219,15 @@ public final class ServicesRun extends ClientCommand {
     return service.put("Weights", weights).put("Checks", checks);
   }
 
+  /// Keeps containers with one name and port from replacing each other's instance.
+  private String idHost() {
+    String host = serviceFlags.address().isEmpty() ? MachineName.VALUE : serviceFlags.address();
+    if (host.isEmpty()) {
+      throw new CommandError("The name of this machine is unknown: give -address or -id");
+    }
+    return host;
+  }
+
   private static Duration notNegative(Flag flag) {
     if (flag.duration().isNegative()) {
       throw new CommandError("-" + flag.name() + " must not be negative");
@@ -222,17 +238,21 @@ public final class ServicesRun extends ClientCommand {
   /// A mistake is reported before the program starts. An agent that is down or busy does not keep
   /// it from starting, because both may be starting at the same time.
   private static void registerIfReachable(ServiceRegistration registration, Terminal terminal) {
-    Response response;
     try {
-      response = registration.register();
+      registration.register();
     } catch (ClientError e) {
+      if (isMistake(e)) {
+        throw e;
+      }
       terminal.error("Registration failed, will retry: " + e.text());
-      return;
     }
-    if (response.status() != 200 && response.status() != 429 && response.status() < 502) {
-      throw response.unexpected();
-    }
-    response.close();
+  }
+
+  /// Status 500 is used for both invalid definitions and a cluster without a leader.
+  private static boolean isMistake(ClientError error) {
+    return error.status() == 500
+        ? !error.text().matches("(?s).*(leader|Consul servers|may have been|rpc error).*")
+        : error.status() > 0 && error.status() < 502 && !error.isRefusal();
   }
 
   /// Waits until the port accepts connections at the instance's address or at one of this machine.
@@ -298,7 +318,7 @@ public final class ServicesRun extends ClientCommand {
       ServiceRegistration registration, Presence presence, Terminal terminal) {
     presence.stop();
     try (presence) {
-      registration.deregister();
+      registration.deregister(presence::close); // which also takes it out of discovery
       return true;
     } catch (ClientError e) {
       terminal.error("Error deregistering service: " + e.text());

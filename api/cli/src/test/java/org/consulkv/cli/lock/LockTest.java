@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -166,9 +167,10 @@ class LockTest {
         .on(READ, 404, "", INDEX)
         .on(ACQUIRE, 200, "true")
         .on(READ, 200, heldBy("s1"), INDEX)
+        .on(READ, 500, "No cluster leader")
         .on(WATCH, 500, "No cluster leader");
     assertThat(shell.run("lock", "-monitor-retry=0", "job", "sleep 600")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Error running handler: signal: terminated\n");
+    assertThat(shell.err()).startsWith("Error running handler: signal: terminated\n");
   }
 
   @Test
@@ -182,6 +184,50 @@ class LockTest {
     Path file = folder.resolve("asked-again");
     assertThat(shell.run("lock", "-child-exit-code", "job", "sleep 1.5 && touch " + file)).isZero();
     assertThat(file).exists();
+  }
+
+  @Test
+  void repeatsEachRequestThatABalancerSendsToAFailedAgent() {
+    try (var flaky = new FakeAgent()) {
+      for (String request :
+          List.of("PUT /v1/session/create", READ, ACQUIRE, RELEASE, "PUT /v1/session/destroy/s1")) {
+        flaky.onBytes(request, "").on(request, 503, "this agent is stopping");
+      }
+      flaky
+          .on("PUT /v1/session/create", 200, "{\"ID\":\"s1\"}")
+          .on(READ, 404, "", INDEX)
+          .on(READ, 200, heldBy("s1"), INDEX)
+          .onBytes(WATCH, "")
+          .on(ACQUIRE, 200, "true")
+          .on(RELEASE, 200, "true")
+          .on("PUT /v1/session/destroy/s1", 200, "true");
+      CliRunner behind = CliRunner.of(flaky).with("PATH", System.getenv("PATH"));
+      assertThat(behind.run("lock", "-monitor-retry=0", "job", "sleep 0.2"))
+          .as(behind::err)
+          .isZero();
+    }
+  }
+
+  @Test
+  void keepsTheLockWhileTheConnectionOfItsMonitorHangs() {
+    agent
+        .on(READ, 404, "", INDEX)
+        .on(ACQUIRE, 200, "true")
+        .on(READ, 200, heldBy("s1"), INDEX)
+        .hangOn(WATCH)
+        .on("PUT /v1/session/renew/s1", 200, "[]")
+        .on(
+            "PUT /v1/txn?consistent=",
+            200,
+            "{\"Results\":[{\"KV\":{\"Key\":\"job/.lock\",\"Session\":\"s1\"}}]}");
+    assertThat(shell.run("lock", "job", "sleep 10")).as(shell::err).isZero();
+  }
+
+  @Test
+  void asksForASessionOnTheVirtualNode() {
+    lockIsFree();
+    assertThat(shell.run("lock", "-agentless", "job", "true")).isZero();
+    assertThat(agent.requests().getFirst()).contains("\"Node\":\"_agentless\"");
   }
 
   @Test

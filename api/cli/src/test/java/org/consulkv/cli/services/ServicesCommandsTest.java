@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.consulkv.base.net.MachineName;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServicesCommandsTest {
+  private static final String AGENTLESS = "X-Consul-Agentless: true";
+  private static final String PROBE = "GET /v1/agent/service/_agentless?agentless=true";
+
   private final FakeAgent agent = new FakeAgent();
   private final CliRunner shell = CliRunner.of(agent);
 
@@ -98,5 +104,81 @@ class ServicesCommandsTest {
     assertThat(shell.out()).isEqualTo("Node maintenance is now enabled\n");
     assertThat(shell.run("maint")).isZero();
     assertThat(shell.out()).isEqualTo("Node:\n  Name:   n\n  Reason: disks\n\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "services register -agentless -name=db -id=db1, service/register?agentless=true",
+    "services deregister -agentless -id=db, service/deregister/db?agentless=true",
+    "maint -disable -agentless -service=db, service/maintenance/db?agentless=true&enable=false",
+    "services register -agentless=false -name=db -id=db1, service/register?agentless=false",
+    "services deregister -agentless=false -id=db, service/deregister/db?agentless=false"
+  })
+  void passesTheAgentlessOptionToTheAgent(String line, String target) {
+    agent.on(PROBE, 404, "", AGENTLESS).on("PUT /v1/agent/" + target, 200, "", AGENTLESS);
+    assertThat(shell.run(line.split(" "))).as(shell::err).isZero();
+    assertThat(shell.err()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "services register -agentless -name=db",
+        "services deregister -agentless -id=db",
+        "services run -agentless -name=db -- no-such-program",
+        "maint -enable -agentless -service=db"
+      })
+  void changesNothingOnAnAgentWithoutAgentlessRegistration(String line) {
+    agent.on(PROBE, 404, "unknown service ID").otherwise(200, "");
+    assertThat(shell.run(line.split(" "))).isEqualTo(1);
+    assertThat(shell.err()).contains("does not support -agentless");
+    assertThat(agent.requests()).containsExactly(PROBE);
+  }
+
+  @Test
+  void undoesARegistrationThatABalancerHasSentToAnOlderAgent() {
+    agent.on(PROBE, 404, "", AGENTLESS).otherwise(200, "");
+    assertThat(shell.run("services", "register", "-agentless", "-name=db")).isEqualTo(1);
+    assertThat(shell.out()).isEmpty();
+    assertThat(agent.requests()).endsWith("PUT /v1/agent/service/deregister/db?agentless=false");
+  }
+
+  @Test
+  void namesTheAgentlessOptionIfTheAgentDoesNotKnowAnInstance() {
+    agent.otherwise(404, "Unknown service ID \"db\"");
+    assertThat(shell.run("services", "deregister", "-id=db")).isEqualTo(1);
+    assertThat(shell.err()).contains("give -agentless");
+  }
+
+  @Test
+  void refusesAgentlessMaintenanceOfANode() {
+    assertThat(shell.run("maint", "-enable", "-agentless")).isEqualTo(1);
+    assertThat(shell.run("maint", "-enable", "-agentless", "-node=n", "-service=a")).isEqualTo(1);
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-port=80 -address=10.0.0.1, web-10.0.0.1-80",
+    "-port=80 -address=fd00::1, web-fd00::1-80",
+    "-port=80, web-HOST-80",
+    "-tag=a, web-HOST",
+    "-port=80 -address=10.0.0.1 -id=mine, mine"
+  })
+  void theDefaultIdsOfARunningProgramNameItsHost(String options, String pattern) {
+    agent.otherwise(400, "refused, so that no program starts");
+    String line = "services run -name=web -await-port=false -tcp=a:1 " + options + " -- true";
+    assertThat(shell.run(line.split(" "))).isEqualTo(1);
+    String id = pattern.replace("HOST", MachineName.VALUE);
+    assertThat(agent.requests().getFirst())
+        .contains("\"ID\":\"" + id + "\"", "\"service:" + id + "\"", "\"service:" + id + ":tcp\"");
+  }
+
+  @Test
+  @IntegrationTier
+  void startsItsProgramWhileTheClusterHasNoLeader() {
+    agent.otherwise(500, "No cluster leader");
+    assertThat(shell.run("services", "run", "-name=web", "--", "/bin/sh", "-c", "exit 42"))
+        .isEqualTo(42);
   }
 }

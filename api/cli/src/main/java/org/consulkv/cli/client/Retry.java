@@ -1,0 +1,38 @@
+package org.consulkv.cli.client;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/// Repeats requests that are safe to repeat. Behind a load balancer, a failure says little about
+/// the next connection, which may reach another agent.
+public final class Retry {
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private Retry() {}
+
+  /// Repeats an attempt after [transient][ClientError#isTransient] errors. No attempt starts later
+  /// than the limit after the first one.
+  public static <T> T during(Duration limit, Supplier<T> attempt) {
+    long startNanos = System.nanoTime();
+    while (true) {
+      try {
+        return attempt.get();
+      } catch (ClientError e) {
+        if (!e.isTransient() || System.nanoTime() - startNanos >= limit.toNanos() || !pause()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Returns false if the thread was interrupted.
+  private static boolean pause() {
+    try {
+      RetryDelay.REAL.pause(PAUSE);
+      return true;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

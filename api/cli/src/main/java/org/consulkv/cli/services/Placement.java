@@ -1,0 +1,115 @@
+package org.consulkv.cli.services;
+
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.cli.json.JsonObject;
+
+/// Selects whether requests about an instance address the agent's local state or the cluster.
+///
+/// An agent without agentless registration ignores the parameter, and would change its local
+/// instance with the same ID. So [#AGENTLESS] asks the agent before each change. It also checks the
+/// response, because a load balancer may send the two requests to different agents.
+public enum Placement {
+  /// The agent decides by its setting.
+  DEFAULT,
+  LOCAL,
+  AGENTLESS;
+
+  /// The virtual node of agentless instances and sessions.
+  public static final String NODE = "_agentless";
+
+  static Flag declare(FlagSet flags, String description) {
+    return flags.toggle("agentless", description);
+  }
+
+  static Placement of(Flag agentless) {
+    if (!agentless.isSet()) {
+      return DEFAULT;
+    }
+    return agentless.isOn() ? AGENTLESS : LOCAL;
+  }
+
+  /// Returns the state that has handled a request.
+  static Placement of(Response response) {
+    return response.header("X-Consul-Agentless").equals("true") ? AGENTLESS : LOCAL;
+  }
+
+  Request addTo(Request request) {
+    request.paramIf(this != DEFAULT, "agentless", Boolean.toString(this == AGENTLESS));
+    return request;
+  }
+
+  /// Registers an instance, and returns where it is.
+  Placement register(Client client, Request registration, JsonObject service) {
+    Placement actual = sendOk(client, registration.jsonBody(service));
+    if (this == AGENTLESS && actual != AGENTLESS) {
+      String id = idOf(service);
+      try {
+        LOCAL.addTo(deregistration(client, id)).sendOk().close();
+      } catch (ClientError e) {
+        throw unsupported(
+            "It has registered " + id + " locally; removing that failed: " + e.text());
+      }
+      throw unsupported("Its local registration was undone");
+    }
+    return actual;
+  }
+
+  /// Sends a change of an existing instance.
+  void change(Client client, Request request) {
+    if (sendOk(client, request) != AGENTLESS && this == AGENTLESS) {
+      throw unsupported("It has changed its local instance instead");
+    }
+  }
+
+  /// Returns the JSON object that a read returns.
+  JsonObject read(Request request) {
+    try (Response response = addTo(request).sendOk()) {
+      if (this == AGENTLESS && of(response) != AGENTLESS) {
+        throw unsupported("Nothing was read");
+      }
+      return response.object();
+    }
+  }
+
+  static Request deregistration(Client client, String id) {
+    return client.put("/v1/agent/service/deregister/" + PercentEncoding.segment(id));
+  }
+
+  static String idOf(JsonObject service) {
+    String id = JsonObject.textOf(service.find("ID"));
+    return id.isEmpty() ? JsonObject.textOf(service.find("Name")) : id;
+  }
+
+  private Placement sendOk(Client client, Request request) {
+    if (this == AGENTLESS) {
+      requireSupport(client);
+    }
+    try (Response response = addTo(request).sendOk()) {
+      return of(response);
+    }
+  }
+
+  /// Looks up an ID that no instance has, which needs no permission.
+  void requireSupport(Client client) {
+    try (Response response = addTo(client.get("/v1/agent/service/" + NODE)).send()) {
+      response.expect(200, 404);
+      if (of(response) != AGENTLESS) {
+        throw unsupported("Nothing was changed");
+      }
+    }
+  }
+
+  private static ClientError unsupported(String outcome) {
+    return new ClientError(
+        "the agent does not support -agentless, which needs consul-kv 2.1 or later. "
+            + outcome
+            + ". Use another agent, or omit -agentless",
+        400);
+  }
+}
