@@ -5,12 +5,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /// The session of one acquisition of a lock or a permit. A subclass knows the layout of the keys.
 ///
 /// Threading: used by the thread that acquires the lock, and then by its monitor; any thread may
 /// read or end it.
 abstract class LockSession {
+  private static final Duration RETRIES = Duration.ofSeconds(1);
+
   final Transport transport;
 
   /// The read whose result changes with the holders.
@@ -39,12 +42,13 @@ abstract class LockSession {
   /// The key that this session locks.
   abstract String key();
 
-  /// Tries to become a holder, without waiting.
+  /// Tries to become a holder, without waiting. It may be repeated after a lost response.
   abstract Attempt attempt();
 
   /// Whether this result of the target shows this session as a holder.
   abstract boolean holds(Transport.Response response);
 
+  /// It may be repeated after a lost response.
   abstract void release();
 
   String id() {
@@ -60,6 +64,12 @@ abstract class LockSession {
     return settings.ttl().minusNanos(System.nanoTime() - renewedNanos);
   }
 
+  /// Repeats a step briefly while its agent fails.
+  <T> T retry(Supplier<T> step) {
+    return transport.retryDuring(RETRIES, step);
+  }
+
+  /// If the response is lost, the new session holds nothing and expires.
   void renewOrCreate() {
     if (id.isEmpty() || !renew(transport.timeout())) {
       renewedNanos = System.nanoTime();
@@ -112,7 +122,10 @@ abstract class LockSession {
       return;
     }
     try {
-      release();
+      retry(() -> {
+        release();
+        return true;
+      });
     } catch (ConsulException e) {
       // A single agent that has not answered would only delay the caller again.
       if (e.status() != 0 || transport.hasSeveralAgents()) {
@@ -124,7 +137,7 @@ abstract class LockSession {
   }
 
   private void destroy() {
-    transport.put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
+    retry(() -> transport.put("/v1/session/destroy/" + id, Transport.NO_BODY)).requireOk();
   }
 
   private boolean renew(Duration timeout) {

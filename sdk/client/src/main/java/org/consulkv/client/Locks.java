@@ -158,8 +158,11 @@ public final class Locks {
   private Optional<Long> contend(LockSession session, long waitNanos) {
     long start = System.nanoTime();
     while (true) {
-      session.renewOrCreate();
-      LockSession.Attempt attempt = session.attempt();
+      LockSession.Attempt attempt =
+          session.retry(() -> {
+            session.renewOrCreate();
+            return session.attempt();
+          });
       if (attempt.fence() > 0) {
         return Optional.of(attempt.fence());
       }
@@ -169,7 +172,12 @@ public final class Locks {
       }
       Duration interval = attempt.delayed() ? LOCK_DELAY_POLL : session.renewalInterval();
       Duration wait = Duration.ofNanos(Math.min(remaining, interval.toNanos()));
-      transport.await(session.target, attempt.index(), wait).listBody();
+      try {
+        transport.await(session.target, attempt.index(), wait).listBody();
+      } catch (ConsulException e) {
+        // The next attempt may reach another agent, and otherwise throws.
+        transport.pauseBeforeRetry(e);
+      }
     }
   }
 

@@ -20,6 +20,11 @@ import org.consulkv.client.ConsulException.Kind;
 /// Silence can also mean a dead connection. If heartbeats succeed while the newest request is
 /// silent, another one is opened beside it, up to a limit. Beyond that, heartbeats alone apply.
 ///
+/// For an agentless instance, the leader counts only the request that it has seen last, on
+/// whichever agent. That need not be the one that was opened last. So a request is closed only for
+/// one that was opened after its answer, or after it has been silent; and if an older one is
+/// accepted late, a new one is opened to supersede it.
+///
 /// Consul takes the request for an ordinary heartbeat. It is not asked again until the agent may
 /// have been replaced.
 ///
@@ -47,21 +52,34 @@ final class Presence {
   }
 
   /// Opens a request if necessary. Call it after a successful heartbeat with this target and body.
-  synchronized void maintain(Transport agent, String target, byte[] body) {
+  ///
+  /// @param agentless whether the requests to all agents count together
+  synchronized void maintain(Transport agent, String target, byte[] body, boolean agentless) {
     requests.removeIf(request -> request.response.isDone());
     List<Request> open = at(agent.address());
-    if (!unsupported && open.size() < MAX_REQUESTS && open.stream().allMatch(Request::isSilent)) {
+    boolean needed = open.stream().allMatch(Request::isSilent) || (agentless && isOvertaken());
+    if (!unsupported && open.size() < MAX_REQUESTS && needed) {
       Request request = new Request(agent, target, body);
       requests.add(request);
       request.awaitAnswer();
     }
     List<Request> older = new ArrayList<>();
-    for (Request request : at(agent.address())) {
+    for (Request request : agentless ? List.copyOf(requests) : at(agent.address())) {
       if (request.accepted && !request.response.isDone()) {
-        older.forEach(this::cancel);
+        older.stream()
+            .filter(old -> !agentless || old.precedes(request) || old.isSilent())
+            .forEach(this::cancel);
       }
       older.add(request);
     }
+  }
+
+  /// Whether the leader may have seen an older request after the newest one.
+  private boolean isOvertaken() {
+    Request newest = requests.get(requests.size() - 1);
+    return newest.accepted
+        && requests.stream()
+            .anyMatch(old -> !old.equals(newest) && old.accepted && !old.precedes(newest));
   }
 
   /// Throws if the newest request has ended right after its start.
@@ -86,9 +104,13 @@ final class Presence {
     unsupported = false;
   }
 
-  /// Closes the requests to an agent.
-  synchronized void close(String address) {
-    at(address).forEach(this::cancel);
+  /// Closes the requests to all agents but this one.
+  synchronized void closeExcept(String address) {
+    requests.stream().filter(it -> !it.address.equals(address)).toList().forEach(this::cancel);
+  }
+
+  synchronized void close() {
+    List.copyOf(requests).forEach(this::cancel);
   }
 
   private List<Request> at(String address) {
@@ -106,6 +128,7 @@ final class Presence {
     private final CountDownLatch answered = new CountDownLatch(1);
     private final CompletableFuture<HttpResponse<Void>> response;
     private volatile long heardNanos = openedNanos;
+    private volatile long answeredNanos;
     private volatile boolean accepted;
     private volatile boolean late;
 
@@ -114,7 +137,7 @@ final class Presence {
       response =
           agent.sendAsync(
               agent
-                  .request(address, target + "?presence")
+                  .request(address, Transport.withQuery(target, "presence"))
                   .PUT(BodyPublishers.ofByteArray(body))
                   .build(),
               this::receive);
@@ -127,6 +150,7 @@ final class Presence {
     }
 
     private HttpResponse.BodySubscriber<Void> receive(HttpResponse.ResponseInfo head) {
+      answeredNanos = System.nanoTime();
       accepted = head.statusCode() == 200 && Transport.isStream(head.headers());
       unsupported = head.statusCode() == 200 && !accepted;
       answered.countDown();
@@ -143,6 +167,10 @@ final class Presence {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
+    }
+
+    boolean precedes(Request other) {
+      return accepted && other.openedNanos - answeredNanos > 0;
     }
 
     boolean isSilent() {

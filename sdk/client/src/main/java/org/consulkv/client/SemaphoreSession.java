@@ -69,6 +69,7 @@ final class SemaphoreSession extends LockSession {
       if (!isAlive(state, id()) && !lock(key())) {
         return new Attempt(0, response.index(), true);
       }
+      state.holders().remove(id()); // left by an attempt whose response was lost
       state.holders().removeIf(holder -> !isAlive(state, holder) && hasDelayEnded(holder));
       boolean awaitsOtherLimit = state.limit() != limit && !state.holders().isEmpty();
       if (awaitsOtherLimit || state.holders().size() >= limit) {

@@ -1,14 +1,21 @@
 package org.consulkv.client;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 
 /// One instance of a service. To create one, start with [#of].
 ///
 /// @param name the name of the service
-/// @param id unique among the services of an agent
-/// @param host its address; empty in a registration to use that of the agent's node
+/// @param id unique among the services of an agent; if agentless, in the datacenter
+/// @param host its address; empty in a registration to use that of the agent's node or, if
+///   agentless, the address from which the agent is called
 /// @param port its port, or the default one of `ports`
 /// @param tags labels by which callers can select instances
 /// @param meta metadata for callers
@@ -39,10 +46,25 @@ public record ServiceInstance(
     ports = Map.copyOf(ports);
   }
 
-  /// Returns an instance whose id consists of its name, host and port.
+  /// Returns an instance whose id consists of its name, host and port. If the host is empty, the id
+  /// has the name of this machine.
   public static ServiceInstance of(String name, String host, int port) {
-    String id = name + "-" + host + "-" + port;
+    String id = name + "-" + (host.isEmpty() ? machineName() : host) + "-" + port;
     return new ServiceInstance(name, id, host, port, List.of(), Map.of(), Map.of(), "", "", 1);
+  }
+
+  /// Reads the name from the kernel if possible: resolving it may take seconds.
+  private static String machineName() {
+    try {
+      Path kernel = Path.of("/proc/sys/kernel/hostname");
+      return Files.isReadable(kernel)
+          ? Files.readString(kernel).strip()
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException e) {
+      // Any name will do that no other machine has.
+      return Objects.requireNonNullElseGet(
+          System.getenv("HOSTNAME"), () -> UUID.randomUUID().toString());
+    }
   }
 
   /// Returns a copy with this id.

@@ -20,6 +20,12 @@ import java.util.concurrent.TimeUnit;
 /// and removes the instance from former agents. It then waits until the next heartbeat is due, the
 /// application calls [#update], or the presence request ends.
 ///
+/// The response to the definition says whether the instance is agentless. Then it has no agent to
+/// leave: any agent takes its heartbeats, and only local copies are removed from former agents. Its
+/// heartbeats and its deregistration say that it is agentless, so that they also work on an agent
+/// without the setting. A definition says so only if the application asked for it, because that
+/// raises the state version.
+///
 /// A presence request is also a heartbeat. Because it follows a call of the health check on the
 /// same thread, it cannot keep an instance passing whose health check hangs.
 ///
@@ -33,32 +39,44 @@ final class ServiceRegistration implements Registration {
   /// An agent that the instance has left probably hangs, and must not delay the heartbeats.
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Duration MIN_AGENTLESS_TIMEOUT = Duration.ofSeconds(1);
+
   private final Transport agents;
   private final Background background;
   private final ServiceInstance instance;
   private final Options options;
+  private final boolean requiresAgentless;
   private final String id;
   private final Background.Task task;
   private final Presence presence;
 
-  /// The addresses of the agents that may have the instance.
+  /// The addresses of the agents whose local state may have the instance.
   private final Set<String> holders = ConcurrentHashMap.newKeySet();
 
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
-  private String definedAt = "";
+  /// The address of the agent that has accepted the last heartbeat or definition.
+  private String currentAgent = "";
+
   private long heartbeatNanos;
   private long failingSinceNanos;
   private boolean skipsHeartbeat;
   private volatile boolean registered;
   private volatile boolean wasHealthy;
 
+  /// Whether the replicated state may have the instance.
+  private volatile boolean agentless;
+
   private boolean stopped; // guarded by this object's lock
 
   ServiceRegistration(
-      Transport transport, Background background, ServiceInstance instance, Options options) {
-    // An instance without a host has the address of its agent.
-    this.agents = instance.host().isEmpty() ? transport.firstAgent() : transport.independent();
+      Transport transport,
+      Background background,
+      ServiceInstance instance,
+      Options options,
+      boolean requiresAgentless) {
+    this.agents = transport.independent();
+    this.requiresAgentless = requiresAgentless;
     this.background = background;
     this.instance = instance;
     this.options = options;
@@ -104,6 +122,7 @@ final class ServiceRegistration implements Registration {
     // Again if it has failed, because an agent that restarts restores the instance.
     deregister(LEAVE_TIMEOUT);
     holders.clear();
+    agentless = false;
     background.registrations().remove(this);
   }
 
@@ -144,21 +163,20 @@ final class ServiceRegistration implements Registration {
   private void report(boolean healthy) {
     wasHealthy |= healthy;
     heartbeatNanos = System.nanoTime();
-    String status = healthy ? "passing" : "critical";
-    String target = "/v1/agent/check/update/service:" + id;
-    byte[] body = Json.write(Map.of("Status", status));
-    // Moving ends the sessions that name the check, so a short fault is no reason for it.
     failingSinceNanos = registered ? heartbeatNanos : failingSinceNanos;
-    Duration grace =
-        Collections.min(List.of(options.ttl().dividedBy(6), MAX_GRACE))
-            .minusNanos(heartbeatNanos - failingSinceNanos);
-    boolean stays = agents.hasSeveralAgents() && !definedAt.isEmpty() && !grace.isNegative();
+    String status = healthy ? "passing" : "critical";
+    byte[] body = Json.write(Map.of("Status", status));
+    Transport candidates = candidates();
     try {
-      (stays ? agents.at(definedAt, grace.plus(LEAVE_TIMEOUT)) : agents)
-          .onOneAgent(agent -> {
-            if (!agent.address().equals(definedAt) || !update(agent, target, body)) {
+      candidates.onOneAgent(
+          agentless ? agentlessTimeout() : candidates.timeout(),
+          agent -> {
+            boolean mayHaveIt =
+                agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
+            if (!mayHaveIt || !update(agent, body)) {
               define(agent, status);
             }
+            currentAgent = agent.address();
           });
     } catch (ConsulException e) {
       registered = false;
@@ -167,23 +185,52 @@ final class ServiceRegistration implements Registration {
     }
     registered = true;
 
-    presence.maintain(agents.at(definedAt, agents.timeout()), target, body);
+    presence.maintain(agents.at(currentAgent, agents.timeout()), updateTarget(), body, agentless);
     for (String former : Set.copyOf(holders)) {
-      if (!former.equals(definedAt)) {
-        leave(former, LEAVE_TIMEOUT);
+      if (agentless || !former.equals(currentAgent)) {
+        leave(former, agentless ? "?agentless=false" : "", LEAVE_TIMEOUT);
         holders.remove(former); // it may be gone for good
       }
     }
+    if (!agentless) {
+      presence.closeExcept(currentAgent);
+    }
+  }
+
+  /// Returns the agents that may get the next heartbeat.
+  private Transport candidates() {
+    if (agentless || requiresAgentless) {
+      return agents;
+    } else if (instance.host().isEmpty()) {
+      return agents.firstAgent(); // the instance has the address of its agent
+    }
+    // Moving ends the sessions that name the check, so a short fault is no reason for it.
+    Duration grace =
+        Collections.min(List.of(options.ttl().dividedBy(6), MAX_GRACE))
+            .minusNanos(heartbeatNanos - failingSinceNanos);
+    boolean stays = agents.hasSeveralAgents() && !currentAgent.isEmpty() && !grace.isNegative();
+    return stays ? agents.at(currentAgent, grace.plus(LEAVE_TIMEOUT)) : agents;
+  }
+
+  /// Leaves time for several attempts within the TTL if connections hang.
+  private Duration agentlessTimeout() {
+    Duration share = Collections.max(List.of(options.ttl().dividedBy(5), MIN_AGENTLESS_TIMEOUT));
+    return Collections.min(List.of(share, agents.timeout()));
+  }
+
+  private String updateTarget() {
+    return "/v1/agent/check/update/service:" + id + (agentless ? "?agentless" : "");
   }
 
   /// Returns false if the agent does not know the instance.
-  private static boolean update(Transport agent, String target, byte[] body) {
+  private boolean update(Transport agent, byte[] body) {
     try {
-      agent.put(target, body).requireOk();
-      return true;
+      Transport.Response response = agent.put(updateTarget(), body);
+      response.requireOk();
+      return !agentless || response.isAgentless(); // an older agent may have a local copy
     } catch (ConsulException e) {
       // The status for an unknown check depends on the version of Consul.
-      if (e.status() == 404 || e.status() == 500) {
+      if (e.status() == 404 || (e.status() == 500 && !agentless)) {
         return false;
       }
       throw e;
@@ -191,36 +238,103 @@ final class ServiceRegistration implements Registration {
   }
 
   private void define(Transport agent, String status) {
+    byte[] definition = Json.write(definition(status));
+    if (requiresAgentless) {
+      defineAgentless(agent, definition);
+    } else {
+      defineBySetting(agent, definition);
+    }
+    presence.forgetLackOfSupport();
+  }
+
+  private void defineBySetting(Transport agent, byte[] definition) {
     boolean isNew = holders.add(agent.address());
     try {
-      agent.put("/v1/agent/service/register", Json.write(definition(status))).requireOk();
+      Transport.Response response = agent.put("/v1/agent/service/register", definition);
+      response.requireOk();
+      agentless = response.isAgentless();
     } catch (ConsulException e) {
       if (isNew && !e.mayHaveApplied()) {
         holders.remove(agent.address());
       }
       throw e;
     }
-    definedAt = agent.address();
-    presence.forgetLackOfSupport();
+    if (isNew && agentless) {
+      holders.remove(agent.address());
+    }
   }
 
-  private void deregister(Duration limit) {
-    registered = false;
-    holders.forEach(address -> leave(address, limit));
+  /// An agent without the feature ignores the parameter, so this first looks up an id that no
+  /// instance has. It checks the response too, because a load balancer may choose another agent.
+  private void defineAgentless(Transport agent, byte[] definition) {
+    Transport.Response probe = agent.get("/v1/agent/service/_agentless?agentless");
+    if (probe.status() != 404) {
+      probe.requireOk();
+    }
+    if (!probe.isAgentless()) {
+      throw unsupported();
+    }
+    boolean wasAgentless = agentless;
+    agentless = true;
+    Transport.Response response = agent.put("/v1/agent/service/register?agentless", definition);
+    if (response.status() != 200 || !response.isAgentless()) {
+      agentless = wasAgentless;
+      response.requireOk();
+      leave(agent.address(), "?agentless=false", agent.timeout());
+      throw unsupported();
+    }
+  }
+
+  private static ConsulException unsupported() {
+    return ConsulException.unsupported("agentless registration");
   }
 
   /// Closes the presence last: if the deregistration fails, that still takes the instance out of
   /// discovery.
-  private void leave(String address, Duration limit) {
+  private void deregister(Duration limit) {
+    registered = false;
+    if (agentless) {
+      background.cleanUp(() ->
+          agents.retryDuring(
+              limit,
+              () -> {
+                deregisterAgentless();
+                return true;
+              }));
+    }
+    holders.forEach(address -> leave(address, "", limit));
+    presence.close();
+  }
+
+  private void leave(String address, String query, Duration limit) {
     background.cleanUp(() -> {
-      Transport.Response response =
-          agents.at(address, limit).put("/v1/agent/service/deregister/" + id, Transport.NO_BODY);
-      if (response.status() != 404) {
-        response.requireOk();
-      }
+      remove(agents.at(address, limit), query);
       holders.remove(address);
     });
-    presence.close(address);
+  }
+
+  private void deregisterAgentless() {
+    try {
+      agents.onOneAgent(
+          agentlessTimeout(),
+          agent -> {
+            if (!remove(agent, "?agentless").isAgentless()) {
+              throw unsupported();
+            }
+          });
+      agentless = false;
+    } finally {
+      presence.close(); // without waiting for the retries
+    }
+  }
+
+  private Transport.Response remove(Transport agent, String query) {
+    Transport.Response response =
+        agent.put("/v1/agent/service/deregister/" + id + query, Transport.NO_BODY);
+    if (response.status() != 404) {
+      response.requireOk();
+    }
+    return response;
   }
 
   private Map<String, Object> definition(String status) {

@@ -35,10 +35,33 @@ public final class Services {
   /// If no agent is available, this reports that to the client's error handler, returns, and keeps
   /// trying in the background; see [Registration#isRegistered].
   ///
+  /// If the agent has the setting `agentless`, the instance is registered as with
+  /// [#registerAgentless].
+  ///
   /// @throws ConsulException if the agent refuses the instance or the token
   public Registration register(ServiceInstance instance, Registration.Options options) {
+    return start(instance, options, false);
+  }
+
+  /// Registers an agentless instance with [Registration.Options#DEFAULT].
+  public Registration registerAgentless(ServiceInstance instance) {
+    return registerAgentless(instance, Registration.Options.DEFAULT);
+  }
+
+  /// Like [#register(ServiceInstance, Registration.Options)], but the instance belongs to the
+  /// cluster and not to an agent. Any agent takes its heartbeats, so the client's address may be a
+  /// load balancer. Its id must be unique in the datacenter. It needs consul-kv 2.1.
+  ///
+  /// @throws ConsulException also with the kind `UNSUPPORTED`, if no agent supports it
+  public Registration registerAgentless(ServiceInstance instance, Registration.Options options) {
+    return start(instance, options, true);
+  }
+
+  private Registration start(
+      ServiceInstance instance, Registration.Options options, boolean agentless) {
     var registration =
-        new ServiceRegistration(reads.transport(), reads.background(), instance, options);
+        new ServiceRegistration(
+            reads.transport(), reads.background(), instance, options, agentless);
     reads.background().registrations().add(registration);
     return registration;
   }

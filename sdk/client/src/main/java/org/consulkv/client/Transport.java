@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.consulkv.client.ConsulException.Kind;
 
@@ -42,6 +43,7 @@ final class Transport implements AutoCloseable {
       Pattern.compile("/v1/(agent|operator/autopilot)/health.*");
 
   private static final long RECENT_CONTACT_MILLIS = 1000;
+  private static final long RETRY_PAUSE_MILLIS = 50;
 
   private final Failover failover;
 
@@ -104,6 +106,11 @@ final class Transport implements AutoCloseable {
 
     long index() {
       return raw.headers().firstValueAsLong("X-Consul-Index").orElse(0);
+    }
+
+    /// Whether the replicated state has handled a request about a service, and not the agent's own.
+    boolean isAgentless() {
+      return header("X-Consul-Agentless").equals("true");
     }
 
     void requireOk() {
@@ -237,11 +244,11 @@ final class Transport implements AutoCloseable {
     return new Transport(this, new Failover(addresses, closed), extension, limit);
   }
 
-  /// Runs requests that change the local state of one agent, and starts again with the next agent
-  /// if it fails.
-  void onOneAgent(Consumer<Transport> requests) {
+  /// Runs requests that must reach the same agent, and starts again with the next agent if it
+  /// fails.
+  void onOneAgent(Duration limit, Consumer<Transport> requests) {
     failover.call(
-        timeout,
+        limit,
         attempt -> {
           requests.accept(at(attempt.address(), attempt.share()));
           return true;
@@ -268,6 +275,36 @@ final class Transport implements AutoCloseable {
   /// Sends a request that changes no data, so that several agents may receive it.
   Response sendRepeatable(String method, String target, byte[] body, Duration limit) {
     return call(limit, attempt -> sendTo(attempt.address(), method, target, body, attempt.share()));
+  }
+
+  /// Repeats an action that is safe to repeat while its agent fails. Behind a load balancer, the
+  /// next connection may reach another agent. No attempt starts later than the limit after the
+  /// first one.
+  <T> T retryDuring(Duration limit, Supplier<T> action) {
+    long startNanos = System.nanoTime();
+    while (true) {
+      try {
+        return action.get();
+      } catch (ConsulException e) {
+        if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
+          throw e;
+        }
+        pauseBeforeRetry(e);
+      }
+    }
+  }
+
+  /// Throws the error unless a failing agent explains it and the client is still open.
+  void pauseBeforeRetry(ConsulException error) {
+    try {
+      if (!error.isTransient()
+          || error.isThrottled()
+          || closed.await(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+        throw error;
+      }
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the pause before a retry", e);
+    }
   }
 
   <T> T call(Duration limit, Function<Failover.Attempt, T> action) {

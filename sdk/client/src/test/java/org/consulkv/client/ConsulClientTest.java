@@ -181,6 +181,11 @@ class ConsulClientTest {
   }
 
   @Test
+  void anInstanceWithoutAHostHasTheMachineInItsId() {
+    assertThat(ServiceInstance.of("web", "", 80).id()).matches("web-.+-80");
+  }
+
+  @Test
   void asksConsulForPresenceOnlyOnce() throws InterruptedException {
     for (int i = 0; i < 5; i++) {
       respond(200, "");

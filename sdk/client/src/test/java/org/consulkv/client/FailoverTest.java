@@ -10,15 +10,19 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class FailoverTest {
@@ -27,13 +31,15 @@ class FailoverTest {
   private static final Registration.Options NO_DRAIN =
       Registration.Options.DEFAULT.withDrain(Duration.ZERO);
 
+  private static final Registration.Options RARELY = NO_DRAIN.withTtl(Duration.ofHours(1));
+
   private final ScriptedAgent first = new ScriptedAgent();
   private final ScriptedAgent second = new ScriptedAgent();
   private final ConsulClient.Builder builder =
       ConsulClient.builderFromEnvironment(
               Map.of("CONSUL_HTTP_ADDR", first.address() + ", http://" + second.address()))
           .onError(error -> {});
-  private final ConsulClient client = builder.build();
+  private ConsulClient client = builder.build();
 
   FailoverTest() throws IOException {}
 
@@ -191,15 +197,96 @@ class FailoverTest {
     assertThat(second.requests).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.0.7", ""})
+  void anAgentlessInstanceIsNotDeregisteredAtItsFormerAgent(String host)
+      throws InterruptedException {
+    first.agentless(200).agentless(503).agentless(503);
+    second.agentless(200);
+    second.responses.add(exchange -> {}); // the presence request
+    second.agentless(200);
+    Registration web = client.services().register(ServiceInstance.of("web", host, 80), RARELY);
+    web.update();
+    assertThat(second.requests.take()).contains("/check/update/", "?agentless ");
+    assertThat(second.requests.take()).contains("?agentless&presence");
+    web.close();
+
+    assertThat(first.requests).noneMatch(request -> request.contains("/deregister/"));
+    assertThat(second.requests).singleElement().asString().contains("/deregister/", "?agentless");
+  }
+
+  @Test
+  void anInstanceThatBecomesAgentlessLosesOnlyItsLocalCopy() throws InterruptedException {
+    first.answer(200, "").answer(503, "").answer(503, "").answer(200, "");
+    second.agentless(200).otherwise = 200;
+    client
+        .services()
+        .register(
+            ServiceInstance.of("web", "10.0.0.7", 80), NO_DRAIN.withTtl(Duration.ofMillis(30)));
+    Await.until(() -> first.requests.stream().anyMatch(it -> it.contains("/deregister/")));
+    assertThat(first.requests)
+        .contains("PUT /v1/agent/service/deregister/web-10.0.0.7-80?agentless=false");
+    first.otherwise = 404;
+  }
+
+  @Test
+  void repeatsTheDeregistrationOfAnAgentlessInstanceBeforeItDrains() {
+    first.agentless(200);
+    first.responses.add(exchange -> {}); // the presence request
+    Registration web = alone().services().register(ServiceInstance.of("web", "a", 80), RARELY);
+    first.responses.add(HttpExchange::close);
+    first.agentless(500).agentless(503).agentless(200);
+    web.close();
+    assertThat(first.requests).filteredOn(it -> it.contains("/deregister/")).hasSize(4);
+  }
+
+  @Test
+  void changesNothingOnAgentsWithoutAgentlessRegistration() {
+    first.answer(404, "");
+    second.answer(404, "");
+    assertFails(
+        Kind.UNSUPPORTED,
+        () -> client.services().registerAgentless(ServiceInstance.of("web", "a", 80)));
+    assertThat(List.of(first.requests, second.requests))
+        .allSatisfy(sent -> assertThat(sent).singleElement().asString().startsWith("GET"));
+  }
+
+  @Test
+  void undoesARegistrationThatABalancerHasSentToAnOlderAgent() {
+    first.agentless(404).answer(200, "").answer(200, "");
+    assertFails(
+        Kind.UNSUPPORTED,
+        () -> alone().services().registerAgentless(ServiceInstance.of("web", "a", 80)));
+    assertThat(first.requests).last().asString().endsWith("/deregister/web-a-80?agentless=false");
+  }
+
+  @Test
+  void aContenderContinuesIfABalancerChoosesAFailedAgent() throws InterruptedException {
+    String other = KEY.replace("'s'", "'other'");
+    first.answer(503, "").answer(200, "{'ID':'s'}").answer(200, "false").answer(200, other);
+    first.answer(503, "stopping"); // the blocking query
+    first.answer(200, "[]").answer(200, "true").answer(200, KEY);
+    first.otherwise = 404;
+    assertThat(alone().locks().acquire("a").fence()).isEqualTo(7);
+  }
+
+  /// Returns a client of the first agent only, as behind a load balancer.
+  private ConsulClient alone() {
+    client.close();
+    client = builder.addresses(List.of(URI.create("http://" + first.address()))).build();
+    return client;
+  }
+
   private static void assertFails(Kind kind, Runnable call) {
     assertThatThrownBy(call::run)
         .isInstanceOfSatisfying(ConsulException.class, e -> assertThat(e.kind()).isEqualTo(kind));
   }
 
-  /// Hangs when it has no responses left.
+  /// When it has no responses left, it sends the status `otherwise`, or hangs if that is 0.
   private static final class ScriptedAgent {
     final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     final BlockingQueue<HttpHandler> responses = new LinkedBlockingQueue<>();
+    volatile int otherwise;
     private final HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -228,6 +315,19 @@ class FailoverTest {
       return this;
     }
 
+    /// Adds a response of the replicated state.
+    ScriptedAgent agentless(int status) {
+      responses.add(exchange -> respondAgentless(exchange, status));
+      return this;
+    }
+
+    private static void respondAgentless(HttpExchange exchange, int status) throws IOException {
+      try (exchange) {
+        exchange.getResponseHeaders().add("X-Consul-Agentless", "true");
+        exchange.sendResponseHeaders(status, -1);
+      }
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
       String lastId = exchange.getRequestHeaders().getFirst("Last-Event-ID");
       String rest =
@@ -237,6 +337,8 @@ class FailoverTest {
       HttpHandler response = responses.poll();
       if (response != null) {
         response.handle(exchange);
+      } else if (otherwise != 0) {
+        respondAgentless(exchange, otherwise);
       }
     }
   }

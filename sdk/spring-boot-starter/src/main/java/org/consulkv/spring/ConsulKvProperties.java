@@ -35,6 +35,8 @@ record ConsulKvProperties(
   /// The properties `consul-kv.registration.*`.
   ///
   /// @param enabled Whether to register this application.
+  /// @param agentless Whether to register with the cluster instead of one agent, also if the agent
+  ///   lacks that setting.
   /// @param name Name of the service. Defaults to spring.application.name.
   /// @param id Id of the instance. Defaults to its name, host and port.
   /// @param host Address for callers. Defaults to server.address, and then to the first address
@@ -49,6 +51,7 @@ record ConsulKvProperties(
   /// @param drain Time for which the application keeps serving after it has deregistered.
   record Instance(
       @DefaultValue("true") boolean enabled,
+      @DefaultValue("false") boolean agentless,
       @Nullable String name,
       @Nullable String id,
       @Nullable String host,

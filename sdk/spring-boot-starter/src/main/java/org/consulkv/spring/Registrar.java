@@ -64,13 +64,15 @@ final class Registrar
         && environment.getProperty("spring.cloud.consul.discovery.register", Boolean.class, true)) {
       skip("Spring Cloud Consul does. Set spring.cloud.consul.discovery.register=false");
     } else {
+      Registration.Options options =
+          Registration.Options.DEFAULT
+              .withTtl(settings.ttl())
+              .withDrain(settings.drain())
+              .withHealth(() -> ready);
       registration =
-          services.register(
-              instance(name, port),
-              Registration.Options.DEFAULT
-                  .withTtl(settings.ttl())
-                  .withDrain(settings.drain())
-                  .withHealth(() -> ready));
+          settings.agentless()
+              ? services.registerAgentless(instance(name, port), options)
+              : services.register(instance(name, port), options);
     }
   }
 

@@ -127,6 +127,15 @@ class StarterTest {
   }
 
   @Test
+  void registersWithTheClusterIfThePropertySaysSo(ConsulClient consul) {
+    try (var _ = start("consul-kv.registration.agentless=true")) {
+      Await.until(() -> !consul.services().healthy("shop").isEmpty());
+      assertThat(consul.request("GET", "/v1/catalog/service/shop", "")).contains("_agentless");
+    }
+    assertThat(consul.request("GET", "/v1/catalog/services", "")).doesNotContain("shop");
+  }
+
+  @Test
   void registersWhatThePropertiesSay(ConsulClient consul) {
     try (var shop =
         start(
