@@ -54,7 +54,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- For free ports and the tier only. -->
+    <!-- For its helpers that need no library. -->
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-testkit</artifactId>

@@ -23,9 +23,11 @@ final class DevAgent implements AutoCloseable {
 
   private final Process process;
   private final int http;
+  private final int serfLan;
   private final Path log;
 
-  private DevAgent(Process process, int http, Path log) {
+  private DevAgent(Process process, int http, int serfLan, Path log) {
+    this.serfLan = serfLan;
     this.process = process;
     this.http = http;
     this.log = log;
@@ -36,21 +38,34 @@ final class DevAgent implements AutoCloseable {
   ///
   /// @param folder for its output
   static DevAgent start(Path folder, String... options) throws IOException {
+    return start(folder, "node1", List.of(options));
+  }
+
+  /// Starts a client agent that joins this one.
+  DevAgent startClient(Path folder, String node, String... options) throws IOException {
+    List<String> all = new ArrayList<>(List.of(options));
+    all.addAll(List.of("-server=false", "-retry-join=127.0.0.1:" + serfLan));
+    return start(folder, node, all);
+  }
+
+  private static DevAgent start(Path folder, String node, List<String> options) throws IOException {
     int http = FreePort.next();
-    Path log = folder.resolve("agent.log");
+    int serfLan = FreePort.next();
+    Path log = folder.resolve(node + ".log");
     List<String> command =
         new ArrayList<>(
             List.of(
                 program().toString(),
                 "agent",
                 "-dev",
-                "-node=node1",
+                "-node=" + node,
+                "-serf-lan-port=" + serfLan,
                 "-bind=127.0.0.1",
                 "-dns-port=-1",
                 "-grpc-port=-1",
                 "-http-port=" + http));
-    command.addAll(List.of(options));
-    for (String port : List.of("server", "serf-lan", "serf-wan")) {
+    command.addAll(options);
+    for (String port : List.of("server", "serf-wan")) {
       command.add("-" + port + "-port=" + FreePort.next());
     }
     ProcessBuilder builder = new ProcessBuilder(command);
@@ -60,8 +75,8 @@ final class DevAgent implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.to(log.toFile()))
             .start();
-    DevAgent agent = new DevAgent(process, http, log);
-    agent.awaitReady();
+    DevAgent agent = new DevAgent(process, http, serfLan, log);
+    agent.awaitReady(node);
     return agent;
   }
 
@@ -69,8 +84,8 @@ final class DevAgent implements AutoCloseable {
     return http;
   }
 
-  private void awaitReady() throws IOException {
-    URI checks = URI.create("http://127.0.0.1:" + http + "/v1/health/node/node1");
+  private void awaitReady(String node) throws IOException {
+    URI checks = URI.create("http://127.0.0.1:" + http + "/v1/health/node/" + node);
     long end = System.nanoTime() + TIMEOUT.toNanos();
     try (HttpClient client = HttpClient.newHttpClient()) {
       while (!isReady(client, checks)) {

@@ -3,24 +3,38 @@ package org.consulkv.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.testkit.docs.IntegrationsGuide;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.machine.RandomBalancer;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
 
 /// Tests Spring Cloud Consul: configuration from keys and service discovery.
 @ProcessTier
@@ -28,6 +42,15 @@ class SpringCloudConsulTest {
 
   @SpringBootApplication
   static class Shop {}
+
+  @EnableAutoConfiguration
+  @RestController
+  static class Backend {
+    @GetMapping("/actuator/health")
+    String health() {
+      return "UP";
+    }
+  }
 
   @Test
   void anApplicationReadsItsConfigurationAndDiscoversItself(@TempDir Path folder) throws Exception {
@@ -54,6 +77,78 @@ class SpringCloudConsulTest {
         assertThat(shop.getEnvironment().getProperty("shop.currency")).isEqualTo("CHF");
       }
       assertThat(ask(agent, "GET", "/v1/agent/services", "")).doesNotContain("shop");
+    }
+  }
+
+  /// The leader probes the backends at the address of this machine, because it refuses loopback.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void threeBackendsBehindABalancerAreThreeInstances(boolean heartbeats, @TempDir Path folder)
+      throws Exception {
+    String setting = "-hcl=agentless { enabled = true }";
+    try (DevAgent server = DevAgent.start(folder, setting);
+        DevAgent second = server.startClient(folder, "node2", setting);
+        DevAgent third = server.startClient(folder, "node3", setting);
+        var balancer =
+            new RandomBalancer(
+                Stream.of(server, second, third)
+                    .map(agent -> new InetSocketAddress("127.0.0.1", agent.http()))
+                    .toList())) {
+      try (var _ = startBackend(balancer, heartbeats);
+          var _ = startBackend(balancer, heartbeats);
+          var caller = startBackend(balancer, heartbeats)) {
+        awaitPassingBackends(server);
+        if (heartbeats) {
+          balancer.dropConnections();
+          for (String check : all(server, "/v1/health/checks/backend", "CheckID")) {
+            assertThat(send(server, "PUT", "/v1/agent/check/fail/" + check, "").statusCode())
+                .isEqualTo(200);
+          }
+          awaitPassingBackends(server);
+        }
+        assertThat(all(server, "/v1/catalog/service/backend", "Node"))
+            .containsExactly("_agentless", "_agentless", "_agentless");
+        assertThat(caller.getBean(DiscoveryClient.class).getInstances("backend"))
+            .hasSize(3)
+            .allSatisfy(instance -> assertThat(instance.getHost()).isNotEmpty());
+      }
+      assertThat(all(server, "/v1/catalog/service/backend", "Node")).isEmpty();
+    }
+  }
+
+  /// Uses the properties of the guide.
+  private static ConfigurableApplicationContext startBackend(
+      RandomBalancer balancer, boolean heartbeats) throws IOException {
+    String guide = IntegrationsGuide.read("docs/guides/service-discovery.md");
+    return new SpringApplicationBuilder(Backend.class)
+        .properties(guide.split("```properties\n", -1)[1].split("\n```", -1)[0].split("\n", -1))
+        .run(
+            "--spring.application.name=backend",
+            "--server.port=" + FreePort.next(),
+            "--spring.cloud.consul.host=127.0.0.1",
+            "--spring.cloud.consul.port=" + balancer.port(),
+            "--spring.cloud.consul.config.enabled=false",
+            "--spring.cloud.consul.discovery.health-check-interval=1s",
+            "--spring.cloud.consul.discovery.heartbeat.enabled=" + heartbeats,
+            "--spring.cloud.consul.discovery.heartbeat.ttl=5s",
+            "--spring.main.banner-mode=off",
+            "--logging.level.root=warn");
+  }
+
+  private static void awaitPassingBackends(DevAgent agent) {
+    Await.until(() -> all(agent, "/v1/health/service/backend?passing", "CheckID").size() == 3);
+  }
+
+  /// Returns the values of all text fields with this name in a response.
+  private static List<String> all(DevAgent agent, String path, String field) {
+    try {
+      return Pattern.compile("\"" + field + "\": \"([^\"]*)\"")
+          .matcher(ask(agent, "GET", path, ""))
+          .results()
+          .map(match -> match.group(1))
+          .toList();
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError("cannot read " + path, e);
     }
   }
 

@@ -114,7 +114,7 @@ public record Distribution(Path executable, Map<String, String> environment, boo
   }
 
   /// The program `consul`.
-  Path program() {
+  public Path program() {
     if (!Files.isExecutable(executable)) {
       throw new AssertionError("there is no " + executable + ": run `mvn package` first");
     }

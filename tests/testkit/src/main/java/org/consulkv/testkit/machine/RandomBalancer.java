@@ -77,6 +77,11 @@ public final class RandomBalancer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    dropConnections();
+  }
+
+  /// Closes the open connections, so that clients that keep theirs reach another backend.
+  public void dropConnections() throws IOException {
     for (Socket client : clients) {
       client.close();
     }
