@@ -10,6 +10,7 @@ export function clusterTests() {
     await visit(page, "servers");
     await see(field(page, "Leader"), "server-1");
     await see(field(page, "Failure tolerance"), "0 servers");
+    await see(field(page, "State version"), "the latest that the servers support");
     await visit(page, "metrics");
     await page
       .getByRole("img", { name: /Memory: the highest value is [\d.]+ [MG]B/ })

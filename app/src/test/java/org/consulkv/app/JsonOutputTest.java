@@ -67,6 +67,7 @@ class JsonOutputTest {
     "operator limit list,, []",
     "operator raft list-peers,, Leader",
     "operator top,, Prefixes",
+    "operator upgrade status,, CanFinalize",
     "operator usage instances,, Nodes",
     "troubleshoot ports, -ports=1, Open"
   })

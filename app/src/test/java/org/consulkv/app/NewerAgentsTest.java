@@ -37,6 +37,7 @@ class NewerAgentsTest {
             acl { enabled = true, default_policy = "deny", tokens { initial_management = "root", default = "root" } }
             """);
     server.awaitRegistered();
+    server.lowerStateVersion();
     pool = new ImitatedPool(server);
     Await.until(() -> server.agent.rpc().gate().isOpen());
   }

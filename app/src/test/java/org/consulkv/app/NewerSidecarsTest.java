@@ -51,6 +51,7 @@ class NewerSidecarsTest {
             """);
     server.awaitRegistered();
     Await.until(() -> server.agent.rpc().gate().isOpen());
+    server.lowerStateVersion();
     pool = new ImitatedPool(server);
     state = server.agent.server().orElseThrow();
     put("acl/token", "{'SecretID':'" + WEB + "','ServiceIdentities':[{'ServiceName':'web'}]}");

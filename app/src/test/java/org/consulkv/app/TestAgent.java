@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Hashtable;
@@ -36,6 +37,11 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.runtime.RunningAgent;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateImage;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.Table;
+import org.consulkv.state.store.Store;
 import org.consulkv.telemetry.log.AgentLog;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
@@ -167,6 +173,27 @@ final class TestAgent implements AutoCloseable {
     } finally {
       released.complete(true);
     }
+  }
+
+  /// Gives the state of an idle, single server the first version, as after an upgrade from 1.0.
+  void lowerStateVersion() {
+    Store store = agent.server().orElseThrow().store();
+    agent.synced().join(); // needs the timers
+    withoutTimers(() -> {
+      Snapshot state = store.snapshot();
+      var image = new ByteArrayOutputStream();
+      try {
+        var writer =
+            new StateImage.Writer(image, StateVersion.FIRST, state.index(), state.restoreIndex());
+        for (Table<?> table : state.schema().tables()) {
+          writer.copy(state, table);
+        }
+        writer.finish();
+        store.restore(new ByteArrayInputStream(image.toByteArray()));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   Client client() {

@@ -51,6 +51,7 @@ import org.consulkv.runtime.diagnostics.TokenProbe;
 import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.server.ServerNode;
 import org.consulkv.runtime.server.ServerParts;
+import org.consulkv.runtime.upgrade.ClusterUpgrade;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.log.RequestLog;
@@ -241,6 +242,7 @@ record ClusterNode(
     operations.add(List.of(RemoteTokens.OPERATION, MaintenanceRelay.operation(claims)));
     operations.add(AclReplication.OPERATIONS);
     operations.add(QueryFailover.OPERATIONS);
+    operations.add(ClusterUpgrade.OPERATIONS);
     return operations;
   }
 

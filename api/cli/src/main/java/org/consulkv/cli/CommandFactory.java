@@ -60,6 +60,8 @@ import org.consulkv.cli.operator.RaftRecover;
 import org.consulkv.cli.operator.RaftRemovePeer;
 import org.consulkv.cli.operator.RaftTransferLeader;
 import org.consulkv.cli.operator.Top;
+import org.consulkv.cli.operator.UpgradeFinalize;
+import org.consulkv.cli.operator.UpgradeStatus;
 import org.consulkv.cli.operator.UsageInstances;
 import org.consulkv.cli.secure.SecureInit;
 import org.consulkv.cli.services.Maint;
@@ -153,6 +155,8 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "operator limit list" -> new LimitList();
       case "operator limit set" -> new LimitSet();
       case "operator top" -> new Top();
+      case "operator upgrade finalize" -> new UpgradeFinalize();
+      case "operator upgrade status" -> new UpgradeStatus();
       case "operator usage instances" -> new UsageInstances();
       case "rtt" -> new Rtt();
       case "services run" -> new ServicesRun();

@@ -100,6 +100,8 @@ final class CommandTable {
           "operator raft remove-peer",
           "operator raft transfer-leader",
           "operator top",
+          "operator upgrade finalize",
+          "operator upgrade status",
           "operator usage instances",
           "reload",
           "rtt",

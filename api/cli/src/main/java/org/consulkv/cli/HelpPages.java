@@ -125,10 +125,11 @@ final class HelpPages {
 
       case "kv" -> "Reads and writes keys, their TTLs, health checks and history";
 
-      case "operator" -> "Manages Raft, autopilot and rate limits";
+      case "operator" -> "Manages Raft, autopilot, upgrades and rate limits";
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
       case "operator limit" -> "Manages per-token rate limits";
       case "operator raft" -> "Manages Raft peers and leadership";
+      case "operator upgrade" -> "Shows and finalizes an upgrade of the servers";
       case "operator usage" -> "Shows the size of the catalog";
       case "secure" -> "Prepares a cluster with ACLs and encryption";
       case "services" -> "Registers and deregisters services";

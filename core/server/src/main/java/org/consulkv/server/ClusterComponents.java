@@ -56,7 +56,11 @@ final class ClusterComponents {
             context.calls(),
             log::status,
             autopilotConfig::current,
-            new Autopilot.Identity(config.nodeId(), context.cluster(), context.heartbeat()),
+            new Autopilot.Identity(
+                config.nodeId(),
+                context.cluster(),
+                context.heartbeat(),
+                () -> store.snapshot().version()),
             replicas,
             conditions,
             engine.memory::others,

@@ -73,11 +73,13 @@ final class EngineComponents implements AutoCloseable {
             () -> log.status().peers().size() < 2,
             clock);
     memory = new MemoryGuard(config.nodeName(), capacity);
-    upgrade = new StateUpgrade(log, store::snapshot, retry, context.pool(), context.calls());
+    upgrade =
+        new StateUpgrade(
+            log, store::snapshot, retry, context.pool(), context.calls(), leaderWait::leaderReady);
     stamper = new CommandStamper(store::snapshot, clock, dependencies.random(), config.limits());
     store.observeClock(dependencies.unlessLoading(stamper::observe));
     var queue =
-        new CommandQueue(log::propose, new Account(HeapShare.LOG_QUEUE::bytes), clock, timers);
+        new CommandQueue(upgrade::propose, new Account(HeapShare.LOG_QUEUE::bytes), clock, timers);
     writes = new CommandProposer(log, queue, store::snapshot, memory, upgrade, stamper, retry);
 
     blockingQueries =
@@ -95,6 +97,7 @@ final class EngineComponents implements AutoCloseable {
     loadSampling.startAfter(CallerLoad.INTERVAL);
     probePermissions = new ProbePermissions(context.pool());
     capabilities
+        .provide(StateUpgrade.class, upgrade)
         .provide(CallerLoad.class, load)
         .provide(ViewHistory.class, new ViewHistory(HeapShare.VIEW_HISTORY::bytes));
   }

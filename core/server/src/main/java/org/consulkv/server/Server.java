@@ -101,7 +101,7 @@ public final class Server implements AutoCloseable {
     return new LeaderDuties(timers)
         .add("removals", discovery.removals::start, discovery.removals::stop)
         .add("logged_clock", () -> {}, engine.stamper::endLeadership)
-        .add("state_upgrade", engine.upgrade::start, () -> {})
+        .add("state_upgrade", engine.upgrade::start, engine.upgrade::stop)
         .add("acl_maintenance", security.maintenance::start, security.maintenance::stop)
         .add("acl_replication", security.replicator::start, security.replicator::stop)
         .add("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)

@@ -84,6 +84,11 @@ public final class Snapshot extends StateView {
     return index == FIRST_INDEX;
   }
 
+  /// Whether this is the state of a new cluster whose first leader may still raise its version.
+  public boolean awaitsVersion() {
+    return isNew() && version == StateVersion.FIRST;
+  }
+
   @Override
   public int version() {
     return version;

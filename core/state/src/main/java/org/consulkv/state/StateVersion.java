@@ -2,9 +2,9 @@ package org.consulkv.state;
 
 /// Versions of the replicated state. While a cluster is upgraded, servers of two releases apply the
 /// same log and must get the same rows. A release that stores something new, or applies a command
-/// differently, therefore introduces a version. The state begins with [#FIRST];
-/// [Command.RaiseVersion] raises it when all servers support the next one. Until then every server
-/// applies commands by the rules of [StateView#version], whatever its release.
+/// differently, therefore introduces a version. An empty store has [#FIRST]; [Command.RaiseVersion]
+/// raises it to one that all servers support (ADR 0212). Every server applies commands by the rules
+/// of [StateView#version], whatever its release.
 public final class StateVersion {
   /// The version of a new store.
   public static final int FIRST = 1;
@@ -20,6 +20,10 @@ public final class StateVersion {
 
   /// Services can register with the cluster instead of an agent. Since 2.1.0.
   public static final int AGENTLESS = 3;
+
+  /// The latest version of the previous minor release, which is the oldest that can run in one
+  /// cluster with this one. It is assumed for a server that has not announced its own.
+  public static final int OF_PREVIOUS_RELEASE = 2;
 
   private StateVersion() {}
 

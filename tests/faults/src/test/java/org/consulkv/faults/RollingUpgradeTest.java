@@ -2,8 +2,14 @@ package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
@@ -11,6 +17,7 @@ import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
@@ -89,13 +96,91 @@ class RollingUpgradeTest {
       load.check();
       Replicas.assertAgree(servers);
 
-      returning.terminate();
-      returning.change(returning.settings().running(older));
-      returning.launch();
-      // Until it has read its log, it forwards requests to the other servers.
-      assertThat(returning.awaitExit()).as("exit status of the older release").isNotZero();
-      assertThat(returning.log()).contains("later release");
+      assertRefusesToStart(returning, older);
     }
+  }
+
+  @Test
+  void finalizesAnUpgradeOnlyWhenAllServersRunTheNewRelease() {
+    Distribution older = Distribution.previous(folder);
+    Distribution next = Distribution.current();
+    try (Cluster cluster =
+            Cluster.start(folder, 3, settings -> settings.running(older).secured(false));
+        Load load = Load.startOn(cluster.nodes(), CLIENTS, scale.seed())) {
+      List<Node> servers = cluster.nodes();
+      Node client = cluster.startClientAgent(settings -> settings.running(next));
+      client.awaitRegistered();
+      assertThat(finalizeUpgrade(client))
+          .containsAnyOf("the servers run a release before 2.1", "already finalized");
+
+      // The leader is last, so it does not have the operation if it runs release 2.0.
+      Node last = cluster.leader();
+      cluster.others(last).forEach(server -> replace(server, next, servers, load));
+      awaitAnswer(client, "server " + last.settings().name() + " runs an older release");
+      last.terminate();
+      awaitAnswer(client, "server " + last.settings().name() + " does not answer");
+      last.change(last.settings().running(next));
+      last.start();
+      Await.until(
+          TimeLimits.HANG,
+          () -> body(client.client().get("/v1/internal/doctor")).contains("upgrade-not-finalized"),
+          () -> "the doctor advises to finalize" + cluster.tails());
+      Node follower = cluster.others(cluster.leader()).getFirst();
+      assertThat(finalizeUpgrade(follower)).contains("Finalized the upgrade");
+      assertThat(finalizeUpgrade(client)).contains("already finalized");
+      load.stop();
+      load.check();
+      Replicas.assertAgree(servers);
+
+      assertRefusesToStart(last, older);
+    }
+  }
+
+  @Test
+  void formsANewClusterOfBothReleases() {
+    Distribution older = Distribution.previous(folder);
+    var launched = new AtomicInteger();
+    UnaryOperator<NodeSettings> firstIsOlder =
+        settings -> launched.getAndIncrement() == 0 ? settings.running(older) : settings;
+    try (Cluster cluster = Cluster.start(folder, 3, firstIsOlder)) {
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
+
+      Replicas.assertAgree(cluster.nodes());
+      assertThat(finalizeUpgrade(cluster.nodes().getLast())).contains("runs an older release");
+    }
+  }
+
+  private static void assertRefusesToStart(Node server, Distribution older) {
+    server.terminate();
+    server.change(server.settings().running(older));
+    server.launch();
+    // Until it has read its log, it forwards requests to the other servers.
+    assertThat(server.awaitExit()).as("exit status of the older release").isNotZero();
+    assertThat(server.log()).contains("later release");
+  }
+
+  private static void awaitAnswer(Node agent, String text) {
+    Await.until(
+        TimeLimits.HANG,
+        () -> finalizeUpgrade(agent).contains(text),
+        () -> "the answer \"" + text + "\" instead of: " + finalizeUpgrade(agent));
+  }
+
+  /// The output of the command, whether or not it succeeds.
+  private static String finalizeUpgrade(Node agent) {
+    try {
+      Process command =
+          agent.command("operator", "upgrade", "finalize").redirectErrorStream(true).start();
+      try (InputStream output = command.getInputStream()) {
+        return new String(output.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String body(Answer answer) {
+    return answer instanceof Answer.Reply reply ? reply.body() : "";
   }
 
   private static void replace(Node agent, Distribution by, List<Node> all, Load load) {

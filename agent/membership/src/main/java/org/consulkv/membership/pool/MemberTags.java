@@ -16,6 +16,7 @@ import org.consulkv.environment.Version;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.membership.ServerInfo;
+import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The tags of members in a gossip pool, under Consul's names.
@@ -41,6 +42,9 @@ public final class MemberTags {
 
   /// The version of the protocol on the server port. The releases 1.x lack this tag.
   private static final String PROTOCOL = "ckv_vsn";
+
+  /// The latest state version that a server supports. Servers of release 2.0 lack this tag.
+  private static final String STATE_VERSION = "ckv_state";
 
   /// The id of the cluster that the member belongs to; see [ClusterBinding].
   private static final String CLUSTER = "ckv_id";
@@ -96,6 +100,7 @@ public final class MemberTags {
       tags.put("nonvoter", "1");
     }
     if (!wan) {
+      tags.put(STATE_VERSION, Integer.toString(StateVersion.latest()));
       addWait(
           tags, ServerInfo.MAX_WAIT_TAG, config.queries().maxTime(), QueryConfig.STANDARD_MAX_TIME);
       addWait(
@@ -163,6 +168,7 @@ public final class MemberTags {
     shown.remove(OWN_PROTOCOL);
     shown.remove(RELEASE);
     shown.remove(PROTOCOL);
+    shown.remove(STATE_VERSION);
     shown.remove(TAKEOVER);
     shown.remove(ServerInfo.MAX_WAIT_TAG);
     shown.remove(ServerInfo.DEFAULT_WAIT_TAG);
@@ -173,6 +179,12 @@ public final class MemberTags {
   /// The build that a member runs; unknown for an agent of HashiCorp Consul.
   static Release release(Map<String, String> tags) {
     return Release.parse(tags.getOrDefault(RELEASE, ""));
+  }
+
+  /// The latest [StateVersion] that a server supports.
+  public static int stateVersion(Map<String, String> tags) {
+    int announced = number(tags.get(STATE_VERSION));
+    return announced < StateVersion.FIRST ? StateVersion.OF_PREVIOUS_RELEASE : announced;
   }
 
   /// Whether the member runs a release 1.x of this program, whose calls this release refuses.

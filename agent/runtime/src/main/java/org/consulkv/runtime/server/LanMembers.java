@@ -251,7 +251,8 @@ final class LanMembers implements ClusterMembers {
                 "serf_protocol_current", Integer.toString(self.protocolCurrent()),
                 "serf_protocol_max", Integer.toString(self.protocolMax()),
                 "serf_protocol_min", Integer.toString(self.protocolMin()),
-                "version", version)));
+                "version", version),
+            MemberTags.stateVersion(tags)));
   }
 
   private static String version(String build) {

@@ -42,6 +42,39 @@ class OperatorReportsTest {
   }
 
   @Test
+  void showsTheServersThatKeepAnUpgradeFromBeingFinalized() {
+    agent.on(
+        "GET /v1/operator/upgrade",
+        200,
+        """
+        {"StateVersion": 1, "LatestVersion": 3, "Servers": [{"ID": "1", "Node": "a", "LatestVersion": 3},
+         {"ID": "2", "Node": "b", "LatestVersion": 2}, {"ID": "3", "Node": "c", "LatestVersion": 0}]}\
+        """);
+
+    assertThat(shell.run("operator", "upgrade", "status")).isZero();
+
+    assertThat(shell.out().replaceAll(" +", " ").lines())
+        .containsExactly(
+            "State version: 1",
+            "",
+            "Node ID Supports",
+            "a 1 version 3",
+            "b 2 version 2",
+            "c 3 no answer",
+            "",
+            "The upgrade can be finalized when all servers answer and support version 3.");
+  }
+
+  @Test
+  void saysThatAnOlderAgentCannotFinalizeAnUpgrade() {
+    agent.on("POST /v1/operator/upgrade/finalize", 404, "");
+
+    assertThat(shell.run("operator", "upgrade", "finalize")).isOne();
+
+    assertThat(shell.err()).contains("runs a release before 2.1; upgrade it first");
+  }
+
+  @Test
   void notesUnreachablePeersAlsoIfItFailsWithoutALeader() {
     agent.on("GET /v1/operator/raft/configuration", 500, "No cluster leader");
     agent.on(

@@ -28,6 +28,8 @@ import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ThresholdReport;
 import org.consulkv.server.cluster.operator.LoadOperations;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
+import org.consulkv.server.cluster.upgrade.UpgradeOperations;
+import org.consulkv.server.cluster.upgrade.UpgradeStatus;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.GatewayJson;
 import org.consulkv.server.discovery.catalog.HealthDetails;
@@ -149,6 +151,8 @@ final class ApiObjects {
       case REMOVAL_BRAKE -> mapped(RemovalOperations.Report.JSON);
       case TOKEN_LIMIT -> mapped(LoadOperations.Limit.JSON);
       case TOKEN_RATE -> mapped(LoadRoutes.NewLimit.JSON);
+      case UPGRADE_STATUS -> mapped(UpgradeStatus.JSON);
+      case FINALIZED_UPGRADE -> mapped(UpgradeOperations.Finalized.JSON);
       case KEYRING -> mapped(KeyringReport.JSON);
       case GOSSIP_KEY -> mapped(KeyringRoutes.KEY);
 

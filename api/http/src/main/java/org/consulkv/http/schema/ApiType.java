@@ -128,6 +128,8 @@ public enum ApiType implements Schema {
   TXN_OPERATION,
   TXN_RESPONSE,
   TXN_RESULT,
+  UPGRADE_STATUS,
+  FINALIZED_UPGRADE,
   UPSTREAM,
   USAGE,
   USER_EVENT,

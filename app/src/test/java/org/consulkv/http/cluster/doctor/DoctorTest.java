@@ -46,6 +46,7 @@ class DoctorTest {
   private final Map<String, Integer> refused = new HashMap<>();
   private final JsonObject open = new JsonObject();
   private final JsonObject raft = new JsonObject();
+  private final JsonObject upgrade = parse("{'StateVersion':3,'LatestVersion':3,'Finalized':true}");
   private String refusal = "refused";
   private String leader = "10.0.0.1:8300";
   private String out = "";
@@ -130,6 +131,8 @@ class DoctorTest {
             servers,
             "operator/autopilot/health",
             health,
+            "operator/upgrade",
+            upgrade,
             "internal/ui/agents",
             members,
             "operator/raft/configuration?stale",
@@ -312,6 +315,9 @@ class DoctorTest {
         new Case(
             "warning mixed-releases 1.2.3 (abc): c, s1, s2 and 1 more",
             t -> t.members.add(member("web", 1).put("Release", "1.3.0"))),
+        new Case(
+            "warning upgrade-not-finalized the state has version 1, and all servers support 3",
+            t -> t.upgrade.put("StateVersion", 1).put("Finalized", false).put("CanFinalize", true)),
         new Case("warning not-persistent s1", t -> t.server(0).put("Disk", new JsonObject())),
         new Case(
             "warning no-recent-snapshot no server knows of a snapshot, and the leader has no",
@@ -334,6 +340,15 @@ class DoctorTest {
         new Case(
             "warning no-encryption s1: RPC",
             t -> t.server(0).object("Protection").put("CallsVerified", false)));
+  }
+
+  @Test
+  void doesNotAdviseToFinalizeWhileServersRunAnOlderRelease() {
+    upgrade.put("StateVersion", 1).put("Finalized", false);
+    assertThat(run()).as(out).isZero();
+
+    refused.put("operator/upgrade", 409);
+    assertThat(run()).as(out).isZero();
   }
 
   @ParameterizedTest
@@ -537,7 +552,7 @@ class DoctorTest {
     }
     assertThat(run()).isEqualTo(2);
     assertThat(out).contains("- and 4990 more").doesNotContain("\u001b").hasSizeLessThan(1000);
-    assertThat(requests).hasSize(5);
+    assertThat(requests).hasSize(6);
   }
 
   @Test

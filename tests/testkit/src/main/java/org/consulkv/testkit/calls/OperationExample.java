@@ -104,6 +104,8 @@ public record OperationExample(
                   1,
                   Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")));
           case "state.version" -> action("", "");
+          case "upgrade.status" -> action("operator = \"read\"", "");
+          case "upgrade.finalize" -> action("operator = \"write\"", "");
           case "view.changes" ->
               read(READ_KEYS, "protected", 1, 3, 2, it.prefix(), 3, Message.of(), 5, 16 << 20);
           default -> null;

@@ -78,6 +78,7 @@ final class Diagnosis {
 
     failedMembers();
     releases();
+    facts.upgrade().ifPresent(this::upgrade);
     consulAgents();
     facts.health().ifPresent(this::health);
     clocks();
@@ -255,6 +256,18 @@ final class Diagnosis {
     if (byRelease.size() > 1) {
       byRelease.forEach((release, nodes) ->
           report.add(WARNING, Problem.MIXED_RELEASES, release + ": " + some(nodes)));
+    }
+  }
+
+  private void upgrade(Fact status) {
+    if (status.isTrue("CanFinalize")) {
+      report.add(
+          WARNING,
+          Problem.UPGRADE_NOT_FINALIZED,
+          "the state has version "
+              + status.number("StateVersion")
+              + ", and all servers support "
+              + status.number("LatestVersion"));
     }
   }
 

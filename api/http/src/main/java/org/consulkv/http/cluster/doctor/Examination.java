@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
-/// Collects facts with at most six requests, whatever the size of the cluster, and lets [Diagnosis]
-/// judge them. A request that fails leaves a gap in the report.
+/// Collects facts with at most seven requests, whatever the size of the cluster, and lets
+/// [Diagnosis] judge them. A request that fails leaves a gap in the report.
 ///
 /// Threading: confined to one thread, which blocks.
 final class Examination {
@@ -25,6 +25,7 @@ final class Examination {
       The servers do not know this token. A restored cluster has the tokens of its snapshot.\
       """;
   private static final int UNHEALTHY = 429;
+  private static final int OLDER_SERVERS = 409;
 
   private final Function<String, CompletableFuture<Reply>> api;
   private final Report report;
@@ -42,6 +43,7 @@ final class Examination {
   /// @param leader its address, or an empty text if the servers know none
   /// @param servers the elements of `/v1/operator/vitals`
   /// @param health autopilot's view
+  /// @param upgrade the response of `/v1/operator/upgrade`, which has the state version
   /// @param peers the Raft group as a server sees it, if there is no leader and none was examined
   /// @param leaderError why the agent could not ask a server for the leader
   /// @param faults of an agent whose vitals could not be read
@@ -51,6 +53,7 @@ final class Examination {
       Optional<String> leader,
       List<Fact> servers,
       Optional<Fact> health,
+      Optional<Fact> upgrade,
       List<Fact> members,
       List<Fact> peers,
       String leaderError,
@@ -80,6 +83,8 @@ final class Examination {
     Reply status = get("/v1/status/leader?stale");
     Optional<String> leader = read("the leader", "", status).map(it -> it.json().asText());
     leaderless = leader.orElse("").isEmpty();
+    Optional<CompletableFuture<Reply>> upgrade =
+        leaderless ? Optional.empty() : Optional.of(api.apply("/v1/operator/upgrade"));
     Fact open =
         leaderless || own.join().status() != 200
             ? read("the faults of this agent", "", get("/v1/internal/faults")).orElse(Fact.NONE)
@@ -98,6 +103,7 @@ final class Examination {
             leader,
             servers,
             health,
+            upgrade.map(CompletableFuture::join).flatMap(this::upgrade),
             members(agent, pool.join()),
             leader.equals(Optional.of("")) && servers.isEmpty() ? peers() : List.of(),
             status.status() >= 500
@@ -116,6 +122,14 @@ final class Examination {
     return reply.status() == 200
         ? read(SERVERS, "", reply).orElse(Fact.NONE).objects("Servers")
         : List.of();
+  }
+
+  /// A refusal is not reported, because the report has its cause already: a missing permission, or
+  /// servers that run an older release.
+  private Optional<Fact> upgrade(Reply reply) {
+    return reply.status() == 403 || reply.status() == OLDER_SERVERS
+        ? Optional.empty()
+        : read("the state version", "", reply);
   }
 
   private Reply get(String path) {

@@ -202,6 +202,12 @@ enum Problem {
       Complete the upgrade. Until all servers have the new release, the cluster refuses data that \
       only it can store.\
       """),
+  UPGRADE_NOT_FINALIZED(
+      "The upgrade is not finalized, so features of the new release are off",
+      """
+      When you are sure that you will keep this release, run "consul operator upgrade finalize". \
+      That prevents a downgrade.\
+      """),
   NOT_PERSISTENT(
       "A server keeps its data only in memory",
       "Do not use -dev for data that you need. Start a server with a data_dir."),

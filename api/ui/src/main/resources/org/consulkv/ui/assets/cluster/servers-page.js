@@ -25,8 +25,11 @@ import { otherFindings, urgentFindings, watchFindings } from "./findings.js";
  * @property {Condition} [Condition] only for a degraded server
  */
 
+/** @typedef {{ StateVersion: number, LatestVersion: number, Finalized: boolean, CanFinalize: boolean }} Upgrade */
+
 const OPERATOR_QUERY = { needs: 'operator = "read"', pollMillis: 2000 };
 const CONSUL_CLIENTS = { path: "operator/consul-clients", ...OPERATOR_QUERY, pollMillis: 5000 };
+const UPGRADE = { path: "operator/upgrade", ...OPERATOR_QUERY, pollMillis: 5000 };
 const NAMED_AGENTS = 5;
 
 /** The servers as the leader sees them or, without one, as any server does. */
@@ -44,7 +47,9 @@ export default class ServersPage extends View {
 
   #members() {
     const agents = this.watch(SERVERS).data ?? [];
-    return loaded(this.watch({ path: "operator/autopilot/state", ...OPERATOR_QUERY }), (it) => servers(it, agents));
+    const upgrade = this.watch(UPGRADE).data;
+    const state = this.watch({ path: "operator/autopilot/state", ...OPERATOR_QUERY });
+    return loaded(state, (it) => servers(it, agents, upgrade));
   }
 
   /** Warns of Consul servers that run although these servers have replaced them. */
@@ -139,8 +144,9 @@ function reachability({ alive, total }) {
 /**
  * @param {{ Servers: Record<string, Server>, Leader: string, FailureTolerance: number }} state
  * @param {Agent[]} agents only those whose nodes the token may read
+ * @param {Upgrade | null | undefined} upgrade missing while the servers run a release before 2.1
  */
-function servers({ Servers, Leader, FailureTolerance }, agents) {
+function servers({ Servers, Leader, FailureTolerance }, agents, upgrade) {
   const rows = Object.values(Servers).sort(
     (a, b) => Number(a.Healthy) - Number(b.Healthy) || a.Name.localeCompare(b.Name),
   );
@@ -158,9 +164,16 @@ function servers({ Servers, Leader, FailureTolerance }, agents) {
       ${figure("Leader", leader?.Name ?? "None", leader && `at log index ${number(leader.LastIndex)}`)}
       ${figure("Healthy servers", healthy, releases)}
       ${figure("Failure tolerance", count(FailureTolerance, "server"), tolerance)}
+      ${upgrade ? figure("State version", upgrade.StateVersion, upgradeProgress(upgrade)) : nothing}
     </div>
     ${table(rows, (row) => row.ID, columns(leader?.LastIndex ?? 0, agentOf))}
   `;
+}
+
+/** @param {Upgrade} upgrade */
+function upgradeProgress({ LatestVersion, Finalized, CanFinalize }) {
+  if (Finalized) return "the latest that the servers support";
+  return CanFinalize ? badge("warning", "Upgrade not finalized") : `not all servers support ${LatestVersion} yet`;
 }
 
 /**

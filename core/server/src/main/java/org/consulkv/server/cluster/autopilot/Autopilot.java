@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
@@ -73,7 +74,9 @@ public final class Autopilot {
   /// @param self this server's node id
   /// @param cluster the cluster identity; empty if there is none
   /// @param heartbeat interval of the leader's heartbeats
-  public record Identity(String self, Supplier<String> cluster, Duration heartbeat) {}
+  /// @param stateVersion the version of the state, which a server must support to be added
+  public record Identity(
+      String self, Supplier<String> cluster, Duration heartbeat, IntSupplier stateVersion) {}
 
   /// @param replicas a server with different data is unhealthy
   /// @param storeCapacities receives the capacities of the other voters in bytes, by node name,
@@ -232,15 +235,23 @@ public final class Autopilot {
       ClusterMember server, @Nullable ServerReport report, long startedIn) {
     ObservedServer known = observed.get(server.id());
     if (startedIn == term && known != null) {
-      boolean foreign = false;
+      boolean unfit = false;
       if (report != null && isForeign(report)) {
-        foreign = true;
+        unfit = true;
         LOG.atError()
             .addKeyValue("server", server.name())
             .addKeyValue("cluster", report.cluster())
             .log("server belongs to another cluster, not adding it as a Raft peer");
+      } else if (report != null && report.stateVersion() < identity.stateVersion().getAsInt()) {
+        // It would stop at the state, and as a voter it could take the majority with it.
+        unfit = true;
+        LOG.atError()
+            .addKeyValue("server", server.name())
+            .addKeyValue("supported_version", report.stateVersion())
+            .addKeyValue("state_version", identity.stateVersion().getAsInt())
+            .log("server runs an older release, not adding it as a Raft peer; upgrade it");
       }
-      known.answered(report, foreign, clock.nanos());
+      known.answered(report, unfit, clock.nanos());
     }
   }
 

@@ -50,12 +50,12 @@ final class ObservedServer {
   /// Records the result of the last call.
   ///
   /// @param report null if the server did not answer
-  /// @param foreign whether it belongs to another cluster
-  void answered(@Nullable ServerReport report, boolean foreign, long nowNanos) {
+  /// @param unfit whether it belongs to another cluster, or cannot read the state
+  void answered(@Nullable ServerReport report, boolean unfit, long nowNanos) {
     if (report != null) {
       last = report;
     }
-    answers = report != null && !foreign;
+    answers = report != null && !unfit;
     boolean answersNow = answers && member.isAlive();
     if (answersNow != answeredBefore) {
       answeredBefore = answersNow;

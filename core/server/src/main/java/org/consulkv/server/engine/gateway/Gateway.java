@@ -301,7 +301,7 @@ public final class Gateway {
 
       if (history.barrier() == null
           && operation instanceof Action<?> action
-          && action.needsCurrentState(context)) {
+          && (action.needsCurrentState(context) || precedesVersion(action, context))) {
         request.attempt(history).repeatAfterBarrier(barrier(envelope, QueryOptions.DEFAULT));
         return;
       }
@@ -337,5 +337,11 @@ public final class Gateway {
 
   Engine engine() {
     return Objects.requireNonNull(engine, "a client agent runs no operations");
+  }
+
+  /// Whether a write has reached the leader of a new cluster before its state version. It may
+  /// depend on that version, so it waits at the read barrier.
+  private static boolean precedesVersion(Action<?> action, Context context) {
+    return context.snapshot().awaitsVersion() && action.placement() == Placement.LEADER;
   }
 }

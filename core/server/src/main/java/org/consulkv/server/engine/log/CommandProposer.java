@@ -254,6 +254,6 @@ public final class CommandProposer {
   /// Completes when the state has this version. Fails with an [ApiException] if a server does not
   /// support it.
   public CompletableFuture<Void> requireStateVersion(int version) {
-    return upgrade.raise(version);
+    return upgrade.require(version);
   }
 }

@@ -44,6 +44,7 @@ import org.consulkv.state.store.Store;
 ///   acknowledged before the barrier was requested. That result comes only from a successful
 ///   [ReplicatedLog#tryReadBarrier], which completes after those writes were applied here. A
 ///   snapshot from before the barrier has no such guarantee.
+/// - In a new cluster, that result also waits until [StateUpgrade] has set the state version.
 /// - A weaker result is returned only if the [QueryOptions] permit it. A stale query whose limit of
 ///   age or minimum index is not met is treated as a default one.
 /// - A stale query does not go back in time. If its sender has seen a later state through another
@@ -225,12 +226,17 @@ public final class ReadBarrier implements ReplicaStatus {
       return CompletableFuture.failedFuture(refusal());
     }
     CompletableFuture<Boolean> barrier = log.tryReadBarrier();
-    if (barrier.state() == Future.State.SUCCESS && barrier.resultNow()) {
+    if (barrier.state() == Future.State.SUCCESS
+        && barrier.resultNow()
+        && !store.snapshot().awaitsVersion()) {
       return COMPLETED;
     }
     return barrier.thenAccept(current -> {
       if (!current) {
         throw ifBehind.get();
+      }
+      if (store.snapshot().awaitsVersion()) {
+        throw StateUpgrade.notInitialized();
       }
     });
   }

@@ -1,32 +1,53 @@
 package org.consulkv.server.engine.log;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogStatus;
-import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.peer.ServerClient;
+import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.store.CommandCodec;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Raises the version of the state before a command that needs a later one. It first checks that
-/// all servers support that version: a server of an older release would have to stop at the
-/// command.
+/// Decides when the [StateVersion] rises (ADR 0212). A server of an older release stops at a
+/// version that it does not know, so the version may rise only as far as all servers support it:
+/// the members of the Raft group, and the servers in the pool that may join it.
 ///
-/// Threading: thread-safe.
+/// **A new cluster** gets the latest version that all its servers have announced. The leader calls
+/// nobody for this, so a silent server neither delays the cluster nor is locked out. No other
+/// command enters the log before that version is applied, and the [ReadBarrier] admits no read. So
+/// no request sees an earlier version, and if the leader dies before it has logged the version, the
+/// next one still finds a new cluster.
+///
+/// The decision waits for [#start]. Until then the state of a new leader may be empty only because
+/// it is still being replayed, and an upgraded cluster would be taken for a new one.
+///
+/// **Any other cluster** keeps its version until [#raise] is called: for an operator who finalizes
+/// an upgrade, or for a command that needs a later version. This prevents a downgrade, so each
+/// server is asked, and one that does not answer counts as old.
+///
+/// Threading: thread-safe. The lock guards `leads` and `initial`, and is not held during calls.
 public final class StateUpgrade {
   private static final Logger LOG = LoggerFactory.getLogger(StateUpgrade.class);
 
@@ -35,26 +56,130 @@ public final class StateUpgrade {
   private final LeaderRetry leaderWait;
   private final ClusterMembers pool;
   private final ServerClient calls;
+  private final Runnable initialized;
 
+  private boolean leads;
+
+  /// The last proposal of a new cluster's version in this term; null if there is none.
+  private @Nullable CompletableFuture<Void> initial;
+
+  /// A server's answer about the versions that it supports.
+  ///
+  /// @param node its name, or its id if it is not in the pool
+  /// @param latestVersion [#NO_ANSWER] if it has not answered
+  public record Support(String id, String node, int latestVersion) {
+    public static final int NO_ANSWER = 0;
+
+    /// Says why this server keeps the state from getting a version, and what an operator can do.
+    public Optional<String> obstacle(int version) {
+      if (latestVersion >= version) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          latestVersion == NO_ANSWER
+              ? "server "
+                  + node
+                  + " does not answer and may run an older release; start it, or remove it from the"
+                  + " cluster"
+              : "server "
+                  + node
+                  + " runs an older release (state version "
+                  + latestVersion
+                  + ", needed is "
+                  + version
+                  + "); upgrade it first");
+    }
+  }
+
+  /// @param initialized ends the waits of requests when a new cluster has its version
   public StateUpgrade(
       ReplicatedLog<Outcome> log,
       Supplier<Snapshot> state,
       LeaderRetry leaderWait,
       ClusterMembers pool,
-      ServerClient calls) {
+      ServerClient calls,
+      Runnable initialized) {
     this.log = log;
     this.state = state;
     this.leaderWait = leaderWait;
     this.pool = pool;
     this.calls = calls;
+    this.initialized = initialized;
   }
 
-  /// Logs the version of a new cluster's state when this server becomes the leader. It is the first
-  /// one, so that all releases can join, and read its data until it uses a later feature.
+  /// Starts when this server has become the leader, and has applied all earlier entries.
   public void start() {
-    if (state.get().isNew()) {
-      var _ = log.propose(CommandCodec.encode(new Command.RaiseVersion(StateVersion.FIRST)));
+    synchronized (this) {
+      leads = true;
     }
+    if (state.get().isNew()) {
+      var _ = initialize(); // the next command repeats it after a failure
+    }
+  }
+
+  /// Stops when another server leads.
+  public synchronized void stop() {
+    leads = false;
+    initial = null;
+  }
+
+  /// As [ReplicatedLog#propose]. In a new cluster, the command follows that for the version.
+  public CompletableFuture<Outcome> propose(Bytes command) {
+    return state.get().isNew()
+        ? initialize().thenCompose(_ -> log.propose(command))
+        : log.propose(command);
+  }
+
+  /// Completes when a new cluster has its version. It never fails with an unknown outcome, because
+  /// the commands that wait for it have not been appended.
+  private CompletableFuture<Void> initialize() {
+    var attempt = new CompletableFuture<Void>();
+    synchronized (this) {
+      if (!leads) {
+        return CompletableFuture.failedFuture(notInitialized());
+      }
+      if (initial != null && !initial.isCompletedExceptionally()) {
+        return initial;
+      }
+      initial = attempt;
+    }
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> proposeVersion(announcedVersion())),
+        (_, failure) -> {
+          if (failure == null) {
+            attempt.complete(null);
+            initialized.run();
+          } else {
+            boolean isUnknown =
+                AsyncErrors.cause(failure) instanceof LogException lost
+                    && lost.reason() == LogException.Reason.UNKNOWN;
+            attempt.completeExceptionally(isUnknown ? notInitialized() : failure);
+          }
+        });
+    return attempt;
+  }
+
+  /// The error for a request to a new cluster that has no version yet. It can be retried.
+  static LogException notInitialized() {
+    return new LogException(LogException.Reason.NO_LEADER, "the new cluster is starting");
+  }
+
+  /// The latest version that all servers have announced.
+  private int announcedVersion() {
+    String self = log.status().id();
+    int version = StateVersion.latest();
+    for (Map.Entry<String, Optional<ClusterMember>> server : servers().entrySet()) {
+      if (!server.getKey().equals(self)) {
+        int announced =
+            server
+                .getValue()
+                .flatMap(ClusterMember::server)
+                .map(ClusterMember.ServerPart::stateVersion)
+                .orElse(StateVersion.OF_PREVIOUS_RELEASE);
+        version = Math.min(version, announced);
+      }
+    }
+    return version;
   }
 
   /// Whether the command needs a later version than the state has.
@@ -62,83 +187,90 @@ public final class StateUpgrade {
     return command.requiredVersion() > state.get().version();
   }
 
-  /// Completes when the state has this version. Fails with an [ApiException] that names a server
-  /// which does not support it.
-  CompletableFuture<Void> raise(int version) {
+  /// Completes when the state has this version. Fails with an [ApiException] that names the servers
+  /// which do not support it.
+  CompletableFuture<Void> require(int version) {
     if (version <= state.get().version()) {
       return CompletableFuture.completedFuture(null);
     }
-    return requireServers(version)
-        .thenCompose(_ ->
-            leaderWait.call(
-                CallerId.SYSTEM,
-                () -> log.propose(CommandCodec.encode(new Command.RaiseVersion(version)))))
+    return askServers()
+        .thenCompose(servers ->
+            raise(
+                version,
+                servers,
+                reason ->
+                    new ApiException(ErrorKind.REFUSED, "this cannot be written yet: " + reason)));
+  }
+
+  /// Raises the version if all servers support it. On a follower, it then fails with
+  /// [ErrorKind#NO_LEADER].
+  ///
+  /// @param servers the result of [#askServers]
+  /// @param refusal creates the error from the obstacles
+  public CompletableFuture<Void> raise(
+      int version, List<Support> servers, Function<String, ApiException> refusal) {
+    List<String> obstacles = servers.stream().flatMap(it -> it.obstacle(version).stream()).toList();
+    if (!obstacles.isEmpty()) {
+      return CompletableFuture.failedFuture(refusal.apply(String.join("; ", obstacles)));
+    }
+    return leaderWait
+        .unless(() -> !log.leads() && log.leader().isPresent())
+        .call(CallerId.SYSTEM, () -> proposeVersion(version))
         .thenRun(() ->
             LOG.atInfo()
                 .addKeyValue("version", version)
                 .log("raised the state version, servers of older releases can no longer join"));
   }
 
-  /// Asks all members of the Raft group, and the servers in the pool that may join it.
-  private CompletableFuture<Void> requireServers(int version) {
-    LogStatus status = log.status();
-    if (version > StateVersion.latest()) {
-      return CompletableFuture.failedFuture(
-          unsupported(status.id(), StateVersion.latest(), version));
-    }
-    List<ClusterMember> servers =
-        pool.members().stream().filter(member -> member.server().isPresent()).toList();
-    List<CompletableFuture<Void>> answers = new ArrayList<>();
-    for (Peer peer : status.peers()) {
-      if (!peer.id().equals(status.id())) {
-        Optional<ClusterMember> server =
-            servers.stream().filter(member -> member.id().equals(peer.id())).findFirst();
-        answers.add(
-            server
-                .map(member -> require(version, member))
-                .orElseGet(() -> CompletableFuture.failedFuture(notAnswering(peer.id()))));
-      }
-    }
-    for (ClusterMember server : servers) {
-      boolean member = status.peers().stream().anyMatch(peer -> peer.id().equals(server.id()));
-      if (!member && server.isAlive()) {
-        answers.add(require(version, server));
-      }
-    }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
+  private CompletableFuture<Outcome> proposeVersion(int version) {
+    return log.propose(CommandCodec.encode(new Command.RaiseVersion(version)));
   }
 
-  private CompletableFuture<Void> require(int version, ClusterMember server) {
+  /// Asks all servers, including this one. The result is sorted by name, and never fails.
+  public CompletableFuture<List<Support>> askServers() {
+    String self = log.status().id();
+    List<CompletableFuture<Support>> answers = new ArrayList<>();
+    servers()
+        .forEach((id, member) -> {
+          CompletableFuture<Integer> version =
+              id.equals(self)
+                  ? CompletableFuture.completedFuture(StateVersion.latest())
+                  : member
+                      .map(this::ask)
+                      .orElse(CompletableFuture.completedFuture(Support.NO_ANSWER));
+          String node = member.map(ClusterMember::name).orElse(id);
+          answers.add(version.thenApply(latest -> new Support(id, node, latest)));
+        });
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        .thenApply(_ ->
+            answers.stream()
+                .map(CompletableFuture::join)
+                .sorted(Comparator.comparing(Support::node))
+                .toList());
+  }
+
+  private CompletableFuture<Integer> ask(ClusterMember server) {
     return calls
         .report(server)
-        .exceptionallyCompose(_ -> CompletableFuture.failedFuture(notAnswering(server.name())))
-        .thenCompose(report ->
-            report.stateVersion() >= version
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(
-                    unsupported(server.name(), report.stateVersion(), version)));
+        .thenApply(ServerReport::stateVersion)
+        .exceptionally(_ -> Support.NO_ANSWER);
   }
 
-  private static ApiException notAnswering(String server) {
-    return refused(
-        "server "
-            + server
-            + " does not answer and may run an older release; start it, or remove it from the"
-            + " cluster");
-  }
-
-  private static ApiException unsupported(String server, int known, int needed) {
-    return refused(
-        "server "
-            + server
-            + " runs an older release (state version "
-            + known
-            + ", needed is "
-            + needed
-            + "); upgrade it first");
-  }
-
-  private static ApiException refused(String reason) {
-    return new ApiException(ErrorKind.REFUSED, "this cannot be written yet: " + reason);
+  /// This server, the members of the Raft group, and the servers that may join it, by id. The value
+  /// is empty for one that is not in the pool.
+  private Map<String, Optional<ClusterMember>> servers() {
+    LogStatus status = log.status();
+    Map<String, Optional<ClusterMember>> servers = new TreeMap<>();
+    servers.put(status.id(), Optional.empty());
+    status.peers().forEach(peer -> servers.put(peer.id(), Optional.empty()));
+    for (ClusterMember member : pool.members()) {
+      // A renamed server is in the pool twice, and the member that is alive counts.
+      Optional<ClusterMember> known = servers.get(member.id());
+      boolean counts = member.isAlive() || (known != null && known.isEmpty());
+      if (member.server().isPresent() && counts) {
+        servers.put(member.id(), Optional.of(member));
+      }
+    }
+    return servers;
   }
 }

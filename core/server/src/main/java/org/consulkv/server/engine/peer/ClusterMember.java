@@ -3,6 +3,7 @@ package org.consulkv.server.engine.peer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// A member of this datacenter's LAN pool.
@@ -58,15 +59,28 @@ public record ClusterMember(
   /// @param expect its `bootstrap_expect`; 0 if not set
   /// @param version the release that it runs
   /// @param serviceMeta metadata of its instance of the service `consul`
+  /// @param stateVersion the latest [StateVersion] that it has announced to support
   public record ServerPart(
       String host,
       int port,
       boolean voter,
       int expect,
       String version,
-      Map<String, String> serviceMeta) {
+      Map<String, String> serviceMeta,
+      int stateVersion) {
     public ServerPart {
       serviceMeta = Map.copyOf(serviceMeta);
+    }
+
+    /// A server that has announced no state version.
+    public ServerPart(
+        String host,
+        int port,
+        boolean voter,
+        int expect,
+        String version,
+        Map<String, String> serviceMeta) {
+      this(host, port, voter, expect, version, serviceMeta, StateVersion.OF_PREVIOUS_RELEASE);
     }
   }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.state.StateVersion;
 
 /// The settings of a server.
 ///
@@ -85,6 +86,7 @@ public record ServerConfig(
                 true,
                 0,
                 serviceMeta.getOrDefault("version", ""),
-                serviceMeta)));
+                serviceMeta,
+                StateVersion.latest())));
   }
 }

@@ -17,6 +17,7 @@ import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.ScriptedHealth;
@@ -35,6 +36,7 @@ class AutopilotTest {
   private FakeServers servers = new FakeServers("a");
   private AutopilotConfig rules = AutopilotConfig.DEFAULT;
   private final AtomicReference<Map<String, Long>> capacities = new AtomicReference<>(Map.of());
+  private int stateVersion = StateVersion.latest();
   private Autopilot pilot = pilot();
 
   @Test
@@ -134,6 +136,18 @@ class AutopilotTest {
     lead(3, "a", "b");
     time.advance(Duration.ofMinutes(5));
     assertThat(servers.changes).isEmpty();
+  }
+
+  @Test
+  void addsNoServerThatCannotReadTheState() {
+    stateVersion = StateVersion.latest() + 1;
+    lead(3, "a", "b");
+    time.advance(Duration.ofMinutes(5));
+    assertThat(servers.changes).isEmpty();
+
+    stateVersion = StateVersion.latest();
+    time.advance(STABLE);
+    assertThat(servers.changes).containsExactly("+b");
   }
 
   @Test
@@ -414,7 +428,7 @@ class AutopilotTest {
         servers,
         servers::status,
         () -> rules,
-        new Autopilot.Identity("a", () -> "ours", Duration.ofMillis(50)),
+        new Autopilot.Identity("a", () -> "ours", Duration.ofMillis(50), () -> stateVersion),
         replicas,
         new ServerConditions("a", conditions, id -> id),
         capacities::set,

@@ -12,6 +12,7 @@ import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.ServerPart;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// A pool that says what the test wants.
@@ -82,6 +83,12 @@ public final class FakeClusterMembers implements ClusterMembers {
     return new ClusterMember(name, id, address, null, null, Status.ALIVE, Optional.empty());
   }
 
+  /// A server with a vote that supports the state versions up to this one.
+  public static ClusterMember supporting(String name, int stateVersion) {
+    var part = new ServerPart(name + ":8300", 8300, true, 0, "", Map.of(), stateVersion);
+    return new ClusterMember(name, name, "10.0.0.1", null, null, Status.ALIVE, Optional.of(part));
+  }
+
   /// A server with a vote whose id is its name.
   public static ClusterMember server(String name, int expect) {
     return server(name, expect, true);
@@ -90,7 +97,13 @@ public final class FakeClusterMembers implements ClusterMembers {
   public static ClusterMember server(String name, int expect, boolean voter) {
     ServerPart part =
         new ServerPart(
-            name + ":8300", 8300, voter, expect, "1.10.12", Map.of("version", "1.10.12"));
+            name + ":8300",
+            8300,
+            voter,
+            expect,
+            "1.10.12",
+            Map.of("version", "1.10.12"),
+            StateVersion.latest());
     return new ClusterMember(name, name, "10.0.0.1", null, null, Status.ALIVE, Optional.of(part));
   }
 }

@@ -18,12 +18,14 @@ import org.consulkv.server.cluster.operator.LoadOperations;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.SyncReads;
+import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
@@ -57,7 +59,9 @@ class TokenLimiterTest {
   /// The reserve of a token that is limited to one request per second.
   private static final int RESERVE = 10;
 
-  private final TestServer node = new TestServer();
+  private final TestServer node =
+      new TestServer(
+          ClusterMembers.alone(FakeClusterMembers.supporting("old", StateVersion.FIRST)));
   private final TokenLimiter limiter = new TokenLimiter(node.store::snapshot, node.time);
   private final Caller noisy = caller(1);
   private final Caller other = caller(2);

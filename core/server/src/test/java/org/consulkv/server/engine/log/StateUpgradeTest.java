@@ -8,26 +8,38 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogMembership;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.cluster.upgrade.UpgradeOperations;
+import org.consulkv.server.cluster.upgrade.UpgradeOperations.Finalize;
+import org.consulkv.server.cluster.upgrade.UpgradeOperations.Finalized;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.peer.ChecksumReport;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.engine.peer.ServerClient;
 import org.consulkv.server.engine.peer.ServerReport;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
@@ -60,6 +72,9 @@ class StateUpgradeTest {
               new OwnCheck(OwnCheck.SERVERS, "tcp", "h:1", Bytes.EMPTY, Duration.ZERO, "critical"),
               Duration.ZERO));
 
+  private static final int LATEST = StateVersion.latest();
+
+  private final VirtualTime time = new VirtualTime();
   private final Store store = new Store();
   private final DirectLog<Outcome> log = new DirectLog<>(store);
   private final FakeClusterMembers pool = new FakeClusterMembers();
@@ -70,10 +85,214 @@ class StateUpgradeTest {
   private int reports;
 
   @Test
-  void givesANewClusterTheFirstVersion() {
+  void givesANewClusterTheLatestVersion() {
+    addServer("s2", true, LATEST);
+
     startServer();
 
+    assertThat(store.snapshot().version()).isEqualTo(LATEST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givesANewClusterTheVersionOfItsOldestServer(boolean isMember) {
+    addServer("s2", true, LATEST);
+    announce("s3", 2);
+    if (isMember) {
+      log.addPeer("s3", true);
+    }
+
+    startServer();
+
+    assertThat(store.snapshot().version()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, StateVersion.AGENTLESS})
+  void usesTheVersionThatAFailedServerOfANewClusterHasAnnounced(int version) {
+    addServer("s2", true, version);
+    versions.remove("s2");
+    pool.is("s2", Status.FAILED);
+
+    startServer();
+
+    assertThat(store.snapshot().version()).isEqualTo(version);
+    assertThat(store.snapshot().isNew()).isFalse();
+  }
+
+  @Test
+  void leavesRoomForThePreviousReleaseIfAMemberOfANewClusterIsUnknown() {
+    log.addPeer("s2", true);
+
+    startServer();
+
+    assertThat(store.snapshot().version()).isEqualTo(StateVersion.OF_PREVIOUS_RELEASE);
+  }
+
+  @Test
+  void appendsNoCommandBeforeTheVersionOfANewCluster() {
+    var proposed = new ArrayList<Command>();
+    var outcomes = new ArrayList<CompletableFuture<Outcome>>();
+    StateUpgrade upgrade = upgradeWithSlowLog(proposed, outcomes);
+    Bytes write = CommandCodec.encode(set("a"));
+
+    // The state of a leader that has not started may be empty only because it is being replayed.
+    assertNoLeader(upgrade.propose(write));
+    assertThat(proposed).isEmpty();
+
+    upgrade.start();
+    CompletableFuture<Outcome> first = upgrade.propose(write);
+    outcomes.getFirst().completeExceptionally(new LogException(Reason.UNKNOWN, "lost"));
+    assertNoLeader(first);
+
+    var _ = upgrade.propose(write);
+    var raise = new Command.RaiseVersion(LATEST);
+    assertThat(proposed).containsExactly(raise, raise);
+    outcomes.getLast().complete(new Outcome.VersionRaised());
+    assertThat(proposed).containsExactly(raise, raise, set("a"));
+  }
+
+  @Test
+  void letsTheNextLeaderOfANewClusterSetTheVersion() {
+    log.failWith(Reason.UNKNOWN);
+    startServer();
+    log.lead(false);
+    log.failWith(null);
+
+    log.lead(true);
+
+    assertThat(store.snapshot().version()).isEqualTo(LATEST);
+  }
+
+  @Test
+  void holdsReadsAndWritesUntilANewClusterHasItsVersion() {
+    log.failWith(Reason.UNKNOWN);
+    Server server = startServer();
+    log.failWith(null);
+
+    CompletableFuture<Void> read = server.reads().barrier(Consistency.DEFAULT);
+    CompletableFuture<Integer> write = execute(server, new VersionOfContext());
+    assertThat(read).isNotDone();
+    assertThat(write).isNotDone();
+
+    time.advance(Duration.ofSeconds(3));
+    assertThat(read).isCompleted();
+    assertThat(write).isCompletedWithValue(LATEST);
+  }
+
+  /// A write that depends on the version.
+  private record VersionOfContext() implements Action<Integer> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public CompletableFuture<Integer> run(Context context) {
+      return CompletableFuture.completedFuture(context.snapshot().version());
+    }
+  }
+
+  @Test
+  void keepsTheVersionOfANewClusterWhenAnOlderSnapshotIsRestored(@TempDir Path spool)
+      throws IOException {
+    var archive = new ByteArrayOutputStream();
+    startOnOldState().capability(SnapshotOperations.class).save().writeTo(archive);
+    Server fresh = new TestServer().server;
+
+    restore(fresh, archive, spool);
+
+    assertThat(fresh.store().keys()).isOne();
+    assertThat(fresh.store().snapshot().version()).isEqualTo(LATEST);
+  }
+
+  @Test
+  void finalizesAnUpgradeOnce() {
+    addServer("s2", true, LATEST);
+    Server server = startOnOldState();
+    assertThat(execute(server, new UpgradeOperations.Status()).join().canFinalize()).isTrue();
+
+    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(1, LATEST));
+    assertThat(store.snapshot().version()).isEqualTo(LATEST);
+
+    versions.remove("s2");
+    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(LATEST, LATEST));
+  }
+
+  @Test
+  void refusesToFinalizeAndNamesEachServerThatIsOlderOrSilent() {
+    addServer("s2", false, 2);
+    addServer("s3", true, LATEST);
+    versions.remove("s3");
+
+    assertNotFinalized("server s2 runs an older release", "server s3 does not answer");
+  }
+
+  @Test
+  void refusesToFinalizeWhileThisServerIsTheOlderOne() {
+    addServer("s2", true, LATEST + 1);
+
+    assertNotFinalized("server node runs an older release");
+  }
+
+  private void assertNotFinalized(String... reasons) {
+    Server server = startOnOldState();
+
+    assertThat(execute(server, new UpgradeOperations.Status()).join().canFinalize()).isFalse();
+    assertThatThrownBy(() -> execute(server, new Finalize()).join())
+        .cause()
+        .hasMessageContainingAll(reasons);
     assertThat(store.snapshot().version()).isOne();
+  }
+
+  private static <R> CompletableFuture<R> execute(Server server, Action<R> action) {
+    return server.gateway().execute(Envelope.ofSystem(), action);
+  }
+
+  private static void assertNoLeader(CompletableFuture<?> outcome) {
+    assertThat(LogErrors.isNoLeader(outcome.exceptionNow())).isTrue();
+  }
+
+  /// Records the commands that reach the log, and leaves their outcomes to the test.
+  private StateUpgrade upgradeWithSlowLog(
+      List<Command> proposed, List<CompletableFuture<Outcome>> outcomes) {
+    var slow =
+        new ReplicatedLog<Outcome>() {
+          @Override
+          public CompletableFuture<Outcome> propose(Bytes command) {
+            proposed.add(CommandCodec.decode(command));
+            outcomes.add(new CompletableFuture<>());
+            return outcomes.getLast();
+          }
+
+          @Override
+          public CompletableFuture<Void> readBarrier() {
+            return log.readBarrier();
+          }
+
+          @Override
+          public LogStatus status() {
+            return log.status();
+          }
+
+          @Override
+          public void onLeadership(LeadershipListener listener) {
+            log.onLeadership(listener);
+          }
+
+          @Override
+          public CompletableFuture<Void> compact() {
+            return log.compact();
+          }
+
+          @Override
+          public void close() {
+            log.close();
+          }
+        };
+    var retry =
+        new LeaderRetry(time, new LeaderWait(time, new SeededRandomSource(1)), Duration.ZERO, 1);
+    return new StateUpgrade(slow, store::snapshot, retry, pool, new Reports(), () -> {});
   }
 
   @Test
@@ -174,7 +393,11 @@ class StateUpgradeTest {
 
   private void addServer(String name, boolean voter, int version) {
     log.addPeer(name, voter);
-    pool.put(FakeClusterMembers.server(name, 0, voter));
+    announce(name, version);
+  }
+
+  private void announce(String name, int version) {
+    pool.put(FakeClusterMembers.supporting(name, version));
     versions.put(name, version);
   }
 
@@ -203,7 +426,6 @@ class StateUpgradeTest {
   }
 
   private Server startServer() {
-    var time = new VirtualTime();
     Server server =
         Server.start(
             log,
