@@ -178,22 +178,26 @@ final class TestAgent implements AutoCloseable {
   /// Gives the state of an idle, single server the first version, as after an upgrade from 1.0.
   void lowerStateVersion() {
     Store store = agent.server().orElseThrow().store();
-    agent.synced().join(); // needs the timers
-    withoutTimers(() -> {
-      Snapshot state = store.snapshot();
-      var image = new ByteArrayOutputStream();
-      try {
-        var writer =
-            new StateImage.Writer(image, StateVersion.FIRST, state.index(), state.restoreIndex());
-        for (Table<?> table : state.schema().tables()) {
-          writer.copy(state, table);
-        }
-        writer.finish();
-        store.restore(new ByteArrayInputStream(image.toByteArray()));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    });
+    agent.synced().join();
+    Runnable lower =
+        () -> {
+          Snapshot state = store.snapshot();
+          var image = new ByteArrayOutputStream();
+          try {
+            var writer =
+                new StateImage.Writer(
+                    image, StateVersion.FIRST, state.index(), state.restoreIndex());
+            for (Table<?> table : state.schema().tables()) {
+              writer.copy(state, table);
+            }
+            writer.finish();
+            store.restore(new ByteArrayInputStream(image.toByteArray()));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    // On the thread of the timers, so that no scheduled task writes meanwhile.
+    CompletableFuture.runAsync(lower, task -> timers.after(Duration.ZERO, task)).join();
   }
 
   Client client() {
