@@ -210,7 +210,7 @@ class NodeClaimsTest {
   private static String forward(
       String caller, String method, String target, String body, String node, String datacenter)
       throws Exception {
-    var settings = new ResponseSettings(false, "", Duration.ZERO);
+    var settings = new ResponseSettings(false, "", Duration.ZERO, false);
     var origin = new RequestOrigin(node, "127.0.0.9", settings, false, 1, datacenter);
     var request =
         new ForwardedRequest(method, target, List.of(), Bytes.utf8(body), body.length(), origin);

@@ -23,6 +23,7 @@ import org.consulkv.config.cluster.PortConfig;
 import org.consulkv.config.cluster.RaftConfig;
 import org.consulkv.config.definition.DefinitionBuilder;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.config.health.AgentlessConfig;
 import org.consulkv.config.health.CheckConfig;
 import org.consulkv.config.health.HealthThresholdsBuilder;
 import org.consulkv.config.health.RemovalBrakeConfig;
@@ -69,6 +70,7 @@ public record AgentConfig(
     SecureConfig secure,
     CheckConfig checks,
     BrakeSettings removalBrake,
+    AgentlessConfig agentless,
     LogConfig log,
     AuditConfig audit,
     ConnectConfig connect,
@@ -119,6 +121,7 @@ public record AgentConfig(
         SecureConfig.of(values),
         CheckConfig.of(values),
         RemovalBrakeConfig.of(values, role.server()),
+        AgentlessConfig.of(values, role.server()),
         log,
         AuditConfig.of(values),
         ConnectConfig.of(values),

@@ -120,6 +120,7 @@ final class KeyExamples {
           Map.entry("kv_history.max_bytes", "kv_history { enabled = true }"),
           Map.entry("kv_history.max_versions", "kv_history { enabled = true }"),
           Map.entry("read_replica", "server = true"),
+          Map.entry("agentless.deregister_critical_after", "server = true"),
           Map.entry("removal_brake.failing_percent", "server = true"),
           Map.entry("removal_brake.max_hold", "removal_brake { failing_percent = 0 }"),
           Map.entry("removal_brake.min_failing", "removal_brake { failing_percent = 0 }"),

@@ -22,6 +22,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.registry.agentless.RemoteRegistry;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
 import org.consulkv.registry.maintenance.MaintenanceRelay;
 import org.consulkv.registry.sync.NodeCatalog;
@@ -156,7 +157,7 @@ record ClusterNode(
             node.rpcMethods(),
             (name, peer, audit) -> claims.requireClientAgent(peer, name, audit));
     server.tokens().connect(RemoteTokens.forDegradedServer(operations));
-    server.configureRemovalBrake(config.removalBrake());
+    configureRemovals(server, config);
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
@@ -176,6 +177,11 @@ record ClusterNode(
         reloadable,
         tokens,
         server.tokens());
+  }
+
+  private static void configureRemovals(Server server, AgentConfig config) {
+    server.configureRemovalBrake(config.removalBrake());
+    server.configureAgentlessRemoval(config.agentless().deregisterCriticalAfter());
   }
 
   private static ClusterNode client(
@@ -239,6 +245,7 @@ record ClusterNode(
     var operations = new Cluster(router, server, methods, CallWorkers::of, requestLog);
     operations.add(NodeCatalog.OPERATIONS);
     operations.add(NodeKeyChecks.operations(claims));
+    operations.add(RemoteRegistry.operations());
     operations.add(List.of(RemoteTokens.OPERATION, MaintenanceRelay.operation(claims)));
     operations.add(AclReplication.OPERATIONS);
     operations.add(QueryFailover.OPERATIONS);
@@ -276,7 +283,7 @@ record ClusterNode(
     return () -> {
       apply.run();
       tokens.reload(newer.acl().tokens());
-      server().ifPresent(it -> it.configureRemovalBrake(newer.removalBrake()));
+      server().ifPresent(it -> configureRemovals(it, newer));
     };
   }
 

@@ -17,6 +17,8 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.membership.coordinate.CoordinateReporter;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.registry.agentless.LocalCopyRemoval;
 import org.consulkv.registry.keycheck.FormerNames;
 import org.consulkv.registry.keycheck.KeyCheckRunner;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
@@ -57,6 +59,7 @@ final class LocalServices implements AutoCloseable {
   private final KeyCheckRunner keyChecks;
   private final ServerChecks serverChecks;
   private final FormerNames formerNames;
+  private final PeriodicTask copyRemoval;
   private final Optional<CoordinateReporter> coordinate;
 
   private LocalServices(
@@ -71,6 +74,7 @@ final class LocalServices implements AutoCloseable {
       KeyCheckRunner keyChecks,
       ServerChecks serverChecks,
       FormerNames formerNames,
+      PeriodicTask copyRemoval,
       Optional<CoordinateReporter> coordinate) {
     this.state = state;
     this.deferrals = deferrals;
@@ -83,6 +87,7 @@ final class LocalServices implements AutoCloseable {
     this.keyChecks = keyChecks;
     this.serverChecks = serverChecks;
     this.formerNames = formerNames;
+    this.copyRemoval = copyRemoval;
     this.coordinate = coordinate;
   }
 
@@ -199,7 +204,7 @@ final class LocalServices implements AutoCloseable {
                 dependencies.randomSource(),
                 backoff));
     rollback.add(serverChecks::close);
-    node.server().ifPresent(server -> serverChecks.start(server.serverProbes(), ownChecks));
+    node.server().ifPresent(server -> serverChecks.start(server.serverProbes()));
     var formerNames =
         new FormerNames(
             name,
@@ -209,6 +214,18 @@ final class LocalServices implements AutoCloseable {
             dependencies.timers());
     rollback.add(formerNames::close);
     dependencies.identity().directory().map(DataDirectory::path).ifPresent(formerNames::start);
+    PeriodicTask copyRemoval =
+        LocalCopyRemoval.of(
+            state,
+            registrations,
+            operations,
+            node.server().isPresent(),
+            dependencies.timers(),
+            virtual);
+    rollback.add(copyRemoval::close);
+    if (config.agentless().enabled()) {
+      afterStart(node, dependencies, virtual).execute(copyRemoval::start);
+    }
     metrics.gauge(GaugeMetric.KV_CHECKS_RUNNING, () -> keyChecks.size() + serverChecks.size());
     return new LocalServices(
         state,
@@ -227,6 +244,7 @@ final class LocalServices implements AutoCloseable {
         keyChecks,
         serverChecks,
         formerNames,
+        copyRemoval,
         coordinate(config, dependencies, cluster, catalog));
   }
 
@@ -299,6 +317,7 @@ final class LocalServices implements AutoCloseable {
     keyChecks.close();
     serverChecks.close();
     formerNames.close();
+    copyRemoval.close();
     antiEntropy.close();
   }
 

@@ -18,6 +18,7 @@ import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.security.AclConfig;
 import org.consulkv.environment.StartRollback;
 import org.consulkv.http.agent.AgentRoutes;
+import org.consulkv.http.agent.AgentlessRequests;
 import org.consulkv.http.agent.CheckRoutes;
 import org.consulkv.http.agent.LocalChanges;
 import org.consulkv.http.agent.LocalFilters;
@@ -26,6 +27,7 @@ import org.consulkv.http.agent.MembershipRoutes;
 import org.consulkv.http.agent.MetricsHistoryRoute;
 import org.consulkv.http.agent.MetricsStreamRoute;
 import org.consulkv.http.agent.MonitorRoute;
+import org.consulkv.http.agent.RegistryChoice;
 import org.consulkv.http.agent.ServiceRoutes;
 import org.consulkv.http.agent.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.agent.diagnostics.DoctorRoutes;
@@ -63,7 +65,6 @@ import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.http.security.audit.AuditLog;
 import org.consulkv.http.security.audit.AuditedCalls;
 import org.consulkv.http.security.keyring.KeyringRoutes;
-import org.consulkv.http.stream.Presences;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -346,12 +347,21 @@ public final class HttpServer implements AutoCloseable {
     WaitTimes waits =
         new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
     var changes = new LocalChanges(agent, mayBlock);
+    var registry = new RegistryChoice(agent.cluster(), agent.config().agentless().enabled());
+    var agentless = new AgentlessRequests(agent, changes);
     new ServiceRoutes(
-            agent.local(), agent.registrations(), config.datacenter(), waits, changes, filters)
+            agent.local(),
+            agent.registrations(),
+            config.datacenter(),
+            waits,
+            changes,
+            filters,
+            registry,
+            agentless)
         .addTo(routes);
-    new CheckRoutes(agent.local(), agent.registrations(), changes, filters, new Presences())
+    new CheckRoutes(agent.local(), agent.registrations(), changes, filters, registry, agentless)
         .addTo(routes);
-    new LocalHealthRoutes(agent.local(), config.datacenter()).addTo(routes);
+    new LocalHealthRoutes(agent.local(), config.datacenter(), registry, agentless).addTo(routes);
     new MembershipRoutes(agent, mayBlock).addTo(routes);
   }
 

@@ -33,6 +33,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.registry.agentless.RemoteRegistry;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.registry.local.LocalState;
@@ -112,6 +113,7 @@ final class FakeAgent implements Agent {
     cluster.add(QueryFailover.OPERATIONS);
     cluster.add(List.of(RemoteTokens.OPERATION));
     cluster.add(NodeKeyChecks.operations((_, _, _) -> {}));
+    cluster.add(RemoteRegistry.operations());
     tokenSource =
         server
             .<TokenSource>map(Server::tokens)

@@ -28,6 +28,9 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
@@ -88,6 +91,9 @@ class StoredJsonTest {
           HistoryTables.CHANGES,
           BindingTables.BINDINGS,
           BindingTables.STATUSES,
+          AgentlessNode.TABLE,
+          AgentlessCheck.TABLE,
+          CheckDependent.TABLE,
           BindingTables.OUTPUTS,
           // It is shown with the description of its token.
           AclTables.TOKEN_LIMITS,

@@ -4,6 +4,8 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.discovery.agentless.CriticalInstanceReaper;
+import org.consulkv.server.discovery.agentless.VirtualNode;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.discovery.membership.AbsentMembers;
@@ -24,6 +26,8 @@ final class DiscoveryComponents {
   final Removals removals;
   final AbsentMembers members;
   final Reconciler reconciler;
+  final CriticalInstanceReaper instanceReaper;
+  final VirtualNode virtualNode;
 
   DiscoveryComponents(
       ServerDependencies dependencies, EngineComponents engine, AclResolver aclResolver) {
@@ -58,11 +62,15 @@ final class DiscoveryComponents {
             config.datacenter(),
             context.observer());
 
+    instanceReaper =
+        new CriticalInstanceReaper(engine.writes, removals, store::snapshot, clock, timers);
+    virtualNode = new VirtualNode(config.datacenter(), engine.writes, store::snapshot);
     Capabilities capabilities = engine.capabilities;
     capabilities
         .provide(CoordinateBatcher.class, coordinates)
         .provide(PreparedQueries.class, queries)
         .provide(Removals.class, removals)
+        .provide(VirtualNode.class, virtualNode)
         .provide(LeaderFences.class, new LeaderFences(() -> log.status().term(), random));
   }
 }

@@ -3,12 +3,10 @@ package org.consulkv.server;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.settings.ServerConfig;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
-import org.consulkv.server.keyvalue.keycheck.ServerProbes;
+import org.consulkv.server.keyvalue.keycheck.CriticalKeyReaper;
 import org.consulkv.server.keyvalue.kv.KvMaintenance;
 import org.consulkv.server.keyvalue.kv.LockDelays;
 import org.consulkv.server.keyvalue.kv.SyncProposer;
@@ -26,11 +24,11 @@ final class KeyValueComponents {
   final Sessions sessions;
   final EndedSessions endedSessions;
   final TombstoneReaper reaper;
-  final KeyCheckMaintenance keyChecks;
+  final CriticalKeyReaper keyReaper;
   final KvMaintenance maintenance;
-  final ServerProbes serverProbes;
 
-  KeyValueComponents(ServerDependencies dependencies, EngineComponents engine, Removals removals) {
+  KeyValueComponents(
+      ServerDependencies dependencies, EngineComponents engine, DiscoveryComponents discovery) {
     Store store = dependencies.store();
     Clock clock = dependencies.clock();
     Timers timers = dependencies.timers();
@@ -49,7 +47,13 @@ final class KeyValueComponents {
             config.limits().txnOperations());
     sessions =
         new Sessions(
-            writes, store::snapshot, timers, random, config.sessionTtlMin(), context.observer());
+            writes,
+            store::snapshot,
+            discovery.virtualNode,
+            timers,
+            random,
+            config.sessionTtlMin(),
+            context.observer());
     endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
     reaper =
         new TombstoneReaper(
@@ -60,19 +64,17 @@ final class KeyValueComponents {
             () -> store.snapshot().index(),
             new TombstoneRemoval(writes, store::snapshot, dependencies.log()::leads)::reap);
     var syncs = new SyncProposer(random);
-    keyChecks =
-        new KeyCheckMaintenance(
-            writes, removals, store::snapshot, clock, timers, context.observer());
+    keyReaper =
+        new CriticalKeyReaper(
+            writes, discovery.removals, store::snapshot, clock, timers, context.observer());
     maintenance =
         new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
-    serverProbes = new ServerProbes(writes, engine.reads, store::snapshot, timers);
 
     Capabilities capabilities = engine.capabilities;
     capabilities
         .provide(LockDelays.class, lockDelays)
         .provide(Transactions.class, transactions)
         .provide(Sessions.class, sessions)
-        .provide(SyncProposer.class, syncs)
-        .provide(KeyCheckMaintenance.class, keyChecks);
+        .provide(SyncProposer.class, syncs);
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.server;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,7 @@ import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.cluster.autopilot.ReplicaComparison;
 import org.consulkv.server.cluster.condition.ServerConditions;
+import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.server.discovery.membership.MemberRegistration;
 import org.consulkv.server.discovery.membership.Reconciler;
 import org.consulkv.server.discovery.query.PreparedQueries;
@@ -37,7 +39,6 @@ import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.view.Provenance;
-import org.consulkv.server.keyvalue.keycheck.ServerProbes;
 import org.consulkv.server.keyvalue.session.EndedSessions;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.consulkv.state.Outcome;
@@ -63,6 +64,7 @@ public final class Server implements AutoCloseable {
   private final Gateway gateway;
   private final DiscoveryComponents discovery;
   private final KeyValueComponents keyValue;
+  private final CheckComponents checks;
   private final ClusterComponents cluster;
   private final LeaderDuties duties;
 
@@ -77,7 +79,8 @@ public final class Server implements AutoCloseable {
     security = new SecurityComponents(dependencies, engine);
     gateway = engine.newGateway(security.tokens);
     discovery = new DiscoveryComponents(dependencies, engine, security.resolver);
-    keyValue = new KeyValueComponents(dependencies, engine, discovery.removals);
+    keyValue = new KeyValueComponents(dependencies, engine, discovery);
+    checks = new CheckComponents(dependencies, engine);
     observeChanges(dependencies, keyValue.endedSessions, discovery.reconciler);
     cluster = new ClusterComponents(dependencies, engine, discovery.members);
     duties = leaderDuties(dependencies.timers());
@@ -106,8 +109,10 @@ public final class Server implements AutoCloseable {
         .add("acl_replication", security.replicator::start, security.replicator::stop)
         .add("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
-        .add("key_check_maintenance", keyValue.keyChecks::start, keyValue.keyChecks::stop)
-        .add("server_probes", keyValue.serverProbes::start, keyValue.serverProbes::stop)
+        .add("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)
+        .add("agentless_reaper", discovery.instanceReaper::start, discovery.instanceReaper::stop)
+        .add("ttl_monitor", checks.ttls::start, checks.ttls::stop)
+        .add("server_probes", checks.probes::start, checks.probes::stop)
         .add("reconciler", discovery.reconciler::start, discovery.reconciler::stop)
         .add("autopilot_config", cluster.autopilotConfig::start, cluster.autopilotConfig::stop)
         .add("autopilot", cluster.autopilot::start, cluster.autopilot::stop);
@@ -251,7 +256,12 @@ public final class Server implements AutoCloseable {
   }
 
   public ServerProbes serverProbes() {
-    return keyValue.serverProbes;
+    return checks.probes;
+  }
+
+  /// As [CriticalInstanceReaper#configure].
+  public void configureAgentlessRemoval(Duration limit) {
+    discovery.instanceReaper.configure(limit);
   }
 
   public void configureRemovalBrake(BrakeSettings settings) {

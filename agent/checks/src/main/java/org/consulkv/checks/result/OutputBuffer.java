@@ -67,14 +67,4 @@ public final class OutputBuffer {
     }
     return "Captured " + ring.length + " of " + written + " bytes\n...\n" + text();
   }
-
-  /// The start of a text, followed by its total length if that exceeds the limit.
-  public static String head(String text, int limitBytes) {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    if (bytes.length <= limitBytes) {
-      return text;
-    }
-    String kept = new String(bytes, 0, limitBytes, StandardCharsets.UTF_8);
-    return kept + " ... (captured " + limitBytes + " of " + bytes.length + " bytes)";
-  }
 }

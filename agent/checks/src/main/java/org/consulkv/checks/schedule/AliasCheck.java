@@ -8,7 +8,6 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.checks.result.OutputBuffer;
 import org.consulkv.ports.PresenceOutput;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +75,7 @@ public final class AliasCheck implements RunningCheck {
     reporter.report(
         check,
         result.status(),
-        PresenceOutput.matches(output) ? output : OutputBuffer.head(output, outputLimit));
+        PresenceOutput.matches(output) ? output : Quoting.head(output, outputLimit));
   }
 
   private CheckResult missing() {

@@ -2,12 +2,12 @@ package org.consulkv.checks.schedule;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.base.thread.ThreadLimit;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.checks.result.OutputBuffer;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +154,7 @@ public final class PeriodicCheck implements RunningCheck {
   }
 
   private void report(CheckResult result) {
-    String output = OutputBuffer.head(result.output(), outputLimit);
+    String output = Quoting.head(result.output(), outputLimit);
     if (result.status() == CheckStatus.CRITICAL && grace.remaining().isPositive()) {
       reporter.reportInGracePeriod(check, output);
     } else {

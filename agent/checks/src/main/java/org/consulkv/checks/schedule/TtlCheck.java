@@ -5,10 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.checks.result.OutputBuffer;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ public final class TtlCheck implements RunningCheck {
   /// The [loss of presence][PresenceOutput] does not restart the TTL, and does not hide an earlier
   /// failure.
   public void heartbeat(CheckStatus status, String output) {
-    String cut = OutputBuffer.head(output, outputLimit);
+    String cut = Quoting.head(output, outputLimit);
     synchronized (lock) {
       if (status != CheckStatus.CRITICAL || !PresenceOutput.matches(output)) {
         grace.end();

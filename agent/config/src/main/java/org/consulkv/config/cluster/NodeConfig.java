@@ -9,6 +9,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
 import org.consulkv.config.source.Host;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.Locality;
 
 /// Identity of the node.
@@ -58,6 +59,12 @@ public record NodeConfig(
         .ifPresent(problem -> {
           throw new ConfigException(problem);
         });
+    if (AgentlessNode.hasName(name)) {
+      throw new ConfigException(
+          "node_name "
+              + AgentlessNode.NAME
+              + " is reserved for agentless instances; choose another");
+    }
     String domain = values.text("domain");
     return new NodeConfig(
         name,

@@ -1,5 +1,8 @@
 package org.consulkv.config.definition;
 
+import static org.consulkv.server.discovery.agentless.AgentlessRegistration.MAX_DEFINITION_BYTES;
+import static org.consulkv.server.discovery.agentless.AgentlessRegistration.MAX_DURATION;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,22 +14,24 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.definition.Probe;
+import org.consulkv.server.discovery.checks.ResultValidator;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.json.JsonTypes;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
 import org.consulkv.state.kv.Binding.OwnCheck;
 
-/// Converts between the definition of a check and the form in which a key stores its own check.
+/// Converts between the definition of a check and the form in which the servers store the own check
+/// of a key, or a check of an agentless instance.
 public final class OwnChecks {
   /// The types that execute nothing on the agent's machine and read nothing of its state.
   private static final Set<Probe.Type> TYPES =
       Set.of(Probe.Type.HTTP, Probe.Type.TCP, Probe.Type.GRPC, Probe.Type.TTL);
 
-  private static final int MAX_DEFINITION_BYTES = 8192;
-  private static final Duration MAX_DURATION = Duration.ofDays(3650);
+  /// The leader also runs these for agentless instances.
+  private static final Set<Probe.Type> FURTHER_TYPES = Set.of(Probe.Type.UDP, Probe.Type.H2PING);
+
   private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*@");
 
   /// A request may contain the stored JSON as it is.
@@ -39,13 +44,15 @@ public final class OwnChecks {
           "Header",
           JsonTypes.TEXTS.map().<Map<String, List<String>>>as(TreeMap::new, header -> header));
 
+  /// Only this type needs the field, whose default is not that of an empty definition.
+  private static final JsonMapping<CheckDefinition> H2PING =
+      CheckJson.REQUEST.without("ID", "Token", "ServiceID");
+
   private OwnChecks() {}
 
   /// Returns why a key cannot have this check; empty if it can.
   public static Optional<String> fault(CheckDefinition definition) {
-    if (!TYPES.contains(definition.type())
-        || definition.probe().hasSeveralTypes()
-        || !definition.probe().dockerContainerId().isEmpty()) {
+    if (!TYPES.contains(definition.type()) || !hasStorableType(definition)) {
       return Optional.of(
           "a key's own check must have exactly one of HTTP, TCP, GRPC and TTL; register a check of"
               + " another type with the agent, and name it");
@@ -56,8 +63,20 @@ public final class OwnChecks {
       return Optional.of(
           "a key's own check has no ServiceID, Token or DeregisterCriticalServiceAfter");
     }
-    if (definition.outputMaxSize() > KeyCheckOperations.MAX_OUTPUT_LENGTH) {
-      return Optional.of("OutputMaxSize must be at most " + KeyCheckOperations.MAX_OUTPUT_LENGTH);
+    return limitFault(definition);
+  }
+
+  /// Whether the check has exactly one type, which executes nothing and reads no local state.
+  static boolean hasStorableType(CheckDefinition definition) {
+    return (TYPES.contains(definition.type()) || FURTHER_TYPES.contains(definition.type()))
+        && !definition.probe().hasSeveralTypes()
+        && definition.probe().dockerContainerId().isEmpty();
+  }
+
+  /// Returns why the servers do not store a check of a storable type; empty if they do.
+  static Optional<String> limitFault(CheckDefinition definition) {
+    if (definition.outputMaxSize() > ResultValidator.MAX_OUTPUT_LENGTH) {
+      return Optional.of("OutputMaxSize must be at most " + ResultValidator.MAX_OUTPUT_LENGTH);
     }
     if (definition.ttl().compareTo(MAX_DURATION) > 0
         || definition.interval().compareTo(MAX_DURATION) > 0
@@ -77,7 +96,8 @@ public final class OwnChecks {
         node,
         definition.type().text(),
         target(definition),
-        Bytes.owning(CANONICAL.bytes(definition)),
+        Bytes.owning(
+            (definition.type() == Probe.Type.H2PING ? H2PING : CANONICAL).bytes(definition)),
         definition.type() == Probe.Type.TTL ? definition.ttl() : Duration.ZERO,
         definition.initialStatus().text(),
         definition.gracePeriod());
@@ -85,16 +105,19 @@ public final class OwnChecks {
 
   /// Returns the definition, without an id.
   ///
-  /// @throws IllegalArgumentException if it is malformed, or one that a key cannot have
+  /// @throws IllegalArgumentException if it is malformed, or one that the servers do not store
   public static CheckDefinition definition(OwnCheck own) {
     CheckDefinition definition;
     try {
       JsonObject fields = JsonObject.of(JsonReader.read(own.definition().shared()));
-      definition = STORED.readOver(CheckDefinition.EMPTY, fields);
+      definition =
+          (own.type().equals(Probe.Type.H2PING.text()) ? H2PING : STORED)
+              .readOver(CheckDefinition.EMPTY, fields);
     } catch (JsonDecodeException e) {
       throw new IllegalArgumentException("malformed definition: " + e.getMessage(), e);
     }
-    Optional<String> fault = fault(definition);
+    Optional<String> fault =
+        hasStorableType(definition) ? limitFault(definition) : fault(definition);
     if (fault.isPresent()) {
       throw new IllegalArgumentException(fault.get());
     }

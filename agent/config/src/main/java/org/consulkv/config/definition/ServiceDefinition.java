@@ -118,6 +118,13 @@ public record ServiceDefinition(
         service.id());
   }
 
+  /// Returns the service with this address and its tagged forms, unless it already has one.
+  Service withDefaultAddress(String address) {
+    return service.address().isEmpty()
+        ? complete(service.toBuilder().address(address).build())
+        : service;
+  }
+
   /// Returns this definition with a token, unless it already has one.
   public ServiceDefinition withDefaultToken(String other) {
     return token.isEmpty()

@@ -8,8 +8,8 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
-import org.consulkv.server.keyvalue.keycheck.Assignment;
-import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
+import org.consulkv.server.discovery.checks.Assignment;
+import org.consulkv.server.discovery.checks.AssignmentPage;
 
 /// Follows the checks that this agent has to run, with one blocking call. While it fails, the agent
 /// continues with the checks that it has.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
+import org.consulkv.server.discovery.checks.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// The source of the checks that a [KeyCheckRunner] runs, and the receiver of their results: for

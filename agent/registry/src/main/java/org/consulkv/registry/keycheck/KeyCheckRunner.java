@@ -19,20 +19,21 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.registry.local.DeferredOutputs;
-import org.consulkv.server.keyvalue.keycheck.Assignment;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.discovery.checks.Assignment;
+import org.consulkv.server.discovery.checks.ResultValidator;
 import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the own checks of keys that belong to this agent's node. Nothing is saved: after a restart
-/// the agent gets them from the servers, and they keep their stored status until their first
-/// result.
+/// Runs the own checks of keys that belong to this agent's node, or on the leader the probes that
+/// belong to the servers, which include those of agentless instances. Nothing is saved: after a
+/// restart the agent gets them from the servers, and they keep their stored status until their
+/// first result.
 ///
-/// These checks are not registered in the catalog, where they would affect sessions and services,
-/// and could outlive their keys.
+/// The checks of keys are not registered in the catalog, where they would affect sessions and
+/// services, and could outlive their keys.
 ///
 /// Threading: guarded by its own lock.
 public final class KeyCheckRunner implements AutoCloseable {
@@ -41,16 +42,6 @@ public final class KeyCheckRunner implements AutoCloseable {
   /// New checks start within this time for each check of the agent, and within their interval. So a
   /// few have their first result at once, and thousands spread their load.
   private static final Duration SPREAD = Duration.ofMillis(10);
-
-  private static final String ID_PREFIX = "key-check:";
-
-  /// The usual memory of a running probe with its connection, its output and a short definition.
-  private static final int CHECK_BYTES = 12 << 10;
-
-  private static final int SHORT_DEFINITION_BYTES = 256;
-
-  /// A parsed definition is this many times as large as its JSON if it has many short headers.
-  private static final int DEFINITION_FACTOR = 16;
 
   private static final String NO_MEMORY =
       "too many keys have their checks on it; remove some, or give it a larger heap (-Xmx)";
@@ -130,7 +121,7 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   /// Starts or refuses a new check. Returns false if there is no room even to report the refusal.
   private boolean admit(Assignment check, Duration spread) {
-    if (memory.tryReserve(CallerId.SYSTEM, bytes(check))) {
+    if (memory.tryReserve(CallerId.SYSTEM, check.memoryBytes())) {
       refused.remove(check.id());
       assigned.put(check.id(), check);
 
@@ -144,16 +135,11 @@ public final class KeyCheckRunner implements AutoCloseable {
               "no memory for more key health checks; remove some, or give the agent a larger heap");
       overflowed = true;
     }
-    if (refused.size() < 4 * memory.limitBytes() / CHECK_BYTES && refused.add(check.id())) {
+    if (refused.size() < 4 * memory.limitBytes() / Binding.OwnCheck.PROBE_BYTES
+        && refused.add(check.id())) {
       cannotRun(check, NO_MEMORY);
     }
     return refused.contains(check.id());
-  }
-
-  private static long bytes(Assignment check) {
-    return CHECK_BYTES
-        + (long) DEFINITION_FACTOR
-            * Math.max(0, check.definition().length() - SHORT_DEFINITION_BYTES);
   }
 
   /// Returns whether this has made room for refused checks.
@@ -185,8 +171,7 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
   ///
-  /// The id appears in the log. If the agent may not know the key, the id has the target instead,
-  /// without a query, which may have secrets. Ids ignore case, so a key alone is not unique.
+  /// The id appears in the log, so its target has no query, which may have secrets.
   CheckDefinition definition(Assignment check) {
     CheckDefinition definition =
         OwnChecks.definition(
@@ -195,16 +180,12 @@ public final class KeyCheckRunner implements AutoCloseable {
       throw new IllegalArgumentException("it has no target");
     }
     String target = OwnChecks.target(definition).split("\\?", 2)[0];
-    String id =
-        check.key().isEmpty()
-            ? ID_PREFIX + check.id() + ":" + target
-            : "key:" + check.key() + " (" + check.id() + ")";
-    return definition.withIdentity(id, check.id(), "");
+    return definition.withIdentity(check.label(target), check.id(), "");
   }
 
   private void stop(Assignment check) {
     assigned.remove(check.id());
-    memory.release(CallerId.SYSTEM, bytes(check));
+    memory.release(CallerId.SYSTEM, check.memoryBytes());
     CheckDefinition definition = running.remove(check.id());
     if (definition != null) {
       runners.stop(definition.id());
@@ -220,7 +201,7 @@ public final class KeyCheckRunner implements AutoCloseable {
   }
 
   private void add(String id, String status, String output) {
-    int length = Math.min(output.length(), KeyCheckOperations.MAX_OUTPUT_LENGTH);
+    int length = Math.min(output.length(), ResultValidator.MAX_OUTPUT_LENGTH);
     if (length > 0 && Character.isHighSurrogate(output.charAt(length - 1))) {
       length--;
     }

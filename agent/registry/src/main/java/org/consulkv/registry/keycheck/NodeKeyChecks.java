@@ -10,10 +10,10 @@ import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FencedWriter;
 import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.server.discovery.checks.AssignmentPage;
 import org.consulkv.server.discovery.fence.RenewFence;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Operation;
-import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations.Assigned;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations.Report;
 import org.consulkv.server.keyvalue.keycheck.MoveChecks;
@@ -71,13 +71,10 @@ public record NodeKeyChecks(
         .guardedBy((operation, peer, audit) -> claims.check(node.apply(operation), peer, audit));
   }
 
+  /// The barrier keeps a server that lags from starting removed checks, or stopping new ones.
   @Override
   public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
-    return await(new Assigned(node, digest, from));
-  }
-
-  /// The barrier keeps a server that lags from starting removed checks, or stopping new ones.
-  CompletableFuture<AssignmentPage> await(Assigned read) {
+    var read = new Assigned(node, digest, from);
     var page =
         cluster.read(read, CallOptions.of(token.get(), QueryOptions.DEFAULT.blocking(0, MAX_WAIT)));
     return AsyncErrors.cancelling(page, page.thenApply(Indexed::value));

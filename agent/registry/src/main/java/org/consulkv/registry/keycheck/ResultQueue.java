@@ -13,7 +13,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.registry.local.DeferredOutputs;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.discovery.checks.ResultValidator;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,7 +126,7 @@ final class ResultQueue implements AutoCloseable {
     int room = KeyCheckClient.MAX_OUTPUTS_LENGTH;
     while (!unsent.isEmpty()
         && batch.size() < KeyCheckClient.MAX_RESULTS
-        && room >= KeyCheckOperations.MAX_OUTPUT_LENGTH) {
+        && room >= ResultValidator.MAX_OUTPUT_LENGTH) {
       CheckResult result = Objects.requireNonNull(published.get(unsent.removeFirst()));
       batch.add(result);
       room -= result.output().length();

@@ -9,10 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
-import org.consulkv.server.keyvalue.keycheck.ServerProbes;
-import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.server.discovery.checks.AssignmentPage;
+import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// Holds the runner for the checks that belong to the servers, which exists only on the leader.
@@ -32,15 +30,15 @@ public final class ServerChecks implements AutoCloseable {
   }
 
   /// Runs the checks whenever this server leads.
-  public void start(ServerProbes probes, NodeKeyChecks agent) {
-    probes.runWith(term -> lead(new OfTerm(agent, term)));
+  public void start(ServerProbes probes) {
+    probes.runWith(term -> lead(new OfTerm(term)));
   }
 
   /// Never forwards results: they count only if this server is still the leader.
-  private record OfTerm(NodeKeyChecks agent, ServerProbes.Term term) implements KeyCheckClient {
+  private record OfTerm(ServerProbes.Term term) implements KeyCheckClient {
     @Override
     public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
-      return agent.await(new KeyCheckOperations.Assigned(OwnCheck.SERVERS, digest, from));
+      return term.awaitAssigned(digest, from);
     }
 
     @Override

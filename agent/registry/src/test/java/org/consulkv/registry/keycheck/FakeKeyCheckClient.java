@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
+import org.consulkv.server.discovery.checks.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// Records reports, and lets the test answer the last query.

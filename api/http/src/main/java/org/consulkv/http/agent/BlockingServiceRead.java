@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Headers;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.registry.local.LocalChangeNotifier.Subscription;
 import org.consulkv.registry.local.LocalService;
@@ -82,10 +81,7 @@ final class BlockingServiceRead implements PendingResponse {
 
   private void send(Service service) {
     request.caller().require(AgentPermissions.toReadService(service.name()).concealingName());
-    String hash = serviceJson.hash(service);
-    request.json(
-        request.reply(200).header(Headers.CONTENT_HASH, hash),
-        json -> serviceJson.write(json, service, hash));
+    serviceJson.respond(request, service);
   }
 
   private void end() {

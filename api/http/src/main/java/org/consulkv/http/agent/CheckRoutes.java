@@ -23,6 +23,8 @@ import org.consulkv.registry.local.LocalCheck;
 import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -35,7 +37,8 @@ import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
-/// The checks of the local agent: `/v1/agent/checks` and `/v1/agent/check/…`.
+/// The checks of the local agent or [of agentless instances][RegistryChoice]: `/v1/agent/checks`
+/// and `/v1/agent/check/…`.
 public final class CheckRoutes {
   private static final Set<String> UPDATE_FIELDS = Set.of("Status", "Output");
   private static final String NOT_WRITTEN =
@@ -47,20 +50,24 @@ public final class CheckRoutes {
   private final Registrations registrations;
   private final LocalChanges changes;
   private final LocalFilters filters;
-  private final Presences presences;
+  private final Presences presences = new Presences();
+  private final RegistryChoice registry;
+  private final AgentlessRequests agentless;
 
   public CheckRoutes(
       LocalState state,
       Registrations registrations,
       LocalChanges changes,
       LocalFilters filters,
-      Presences presences) {
+      RegistryChoice registry,
+      AgentlessRequests agentless) {
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
     this.changes = changes;
     this.filters = filters;
-    this.presences = presences;
+    this.registry = registry;
+    this.agentless = agentless;
     registrations.onCheckRemoved(id -> presences.checkRemoved(FoldedName.of(id)));
   }
 
@@ -114,15 +121,34 @@ public final class CheckRoutes {
                 .takes(Parameter.PRESENCE, Parameter.WAIT)
                 .documentsHeader("X-Consul-Warning")
                 .documentsBody(ApiType.CHECK_UPDATE))
-        .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
+        .forEach(route -> RegistryChoice.declare(route.with(Route.Trait.REFUSES_NAMESPACES)));
   }
 
   private void checks(ApiRequest request) {
-    List<Check> readable =
-        request
-            .caller()
-            .readable(
-                AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
+    registry.choose(
+        request,
+        () -> false,
+        () -> list(request, localChecks(request)),
+        () ->
+            agentless.read(
+                request, Instances.ALL, found -> list(request, withLocalChecks(request, found))));
+  }
+
+  private List<Check> withLocalChecks(ApiRequest request, List<Instance> found) {
+    return RegistryChoice.merged(
+        request,
+        localChecks(request),
+        found.stream().flatMap(it -> it.checks().stream()),
+        Check::id);
+  }
+
+  private List<Check> localChecks(ApiRequest request) {
+    return request
+        .caller()
+        .readable(AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
+  }
+
+  private void list(ApiRequest request, List<Check> readable) {
     String filter = request.query().first(Parameter.FILTER);
     request.follow(
         filters.select(
@@ -152,10 +178,15 @@ public final class CheckRoutes {
             definition.serviceId().isEmpty()
                 ? List.of("check:" + definition.id())
                 : List.of("check:" + definition.id(), "service:" + definition.serviceId()));
-    changes.apply(
+    registry.choose(
         request,
-        () -> permissions.toRegister(definition),
-        () -> registrations.register(definition, Origin.REMOTE));
+        () -> state.service(definition.serviceId()).isPresent(),
+        () ->
+            changes.apply(
+                request,
+                () -> permissions.toRegister(definition),
+                () -> registrations.register(definition, Origin.REMOTE)),
+        () -> agentless.register(request, definition));
   }
 
   private void deregister(ApiRequest request) {
@@ -163,10 +194,15 @@ public final class CheckRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
-    changes.apply(
+    registry.choose(
         request,
-        () -> permissions.toChange(existing(id)),
-        () -> registrations.deregisterCheck(id, request.token()));
+        () -> state.check(id).isPresent(),
+        () ->
+            changes.apply(
+                request,
+                () -> permissions.toChange(existing(id)),
+                () -> registrations.deregisterCheck(id, request.token())),
+        () -> agentless.deregister(request, "", id));
   }
 
   /// Clients register a check again when they get status 404.
@@ -177,7 +213,10 @@ public final class CheckRoutes {
         .orElseThrow(() ->
             new ApiException(
                 ErrorKind.NOT_FOUND,
-                "Unknown check ID " + Quoting.go(id) + ": this agent has no check with that ID"));
+                "Unknown check ID "
+                    + Quoting.go(id)
+                    + ": this agent has no check with that ID"
+                    + RegistryChoice.HINT));
   }
 
   private void report(ApiRequest request, CheckStatus status) {
@@ -202,6 +241,14 @@ public final class CheckRoutes {
 
   private void heartbeat(ApiRequest request, CheckStatus status, String output) {
     String id = request.restText();
+    registry.choose(
+        request,
+        () -> state.check(id).isPresent(),
+        () -> localHeartbeat(request, id, status, output),
+        () -> agentless.heartbeat(request, id, status, output));
+  }
+
+  private void localHeartbeat(ApiRequest request, String id, CheckStatus status, String output) {
     if (Presences.isRequestedBy(request)) {
       authorize(request, id);
       presences.open(
@@ -210,7 +257,7 @@ public final class CheckRoutes {
           () -> {
             CheckDefinition reached = state.check(id).map(LocalCheck::definition).orElse(null);
             return heartbeat(request, id, status, output)
-                .thenApply(_ -> () -> reportLoss(request, id, reached));
+                .thenApply(_ -> _ -> reportLoss(request, id, reached));
           });
     } else {
       request.follow(heartbeat(request, id, status, output), _ -> acknowledge(request, id));

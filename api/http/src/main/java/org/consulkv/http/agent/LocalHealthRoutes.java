@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
@@ -13,48 +14,55 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.registry.local.LocalHealth;
-import org.consulkv.registry.local.LocalService;
 import org.consulkv.registry.local.LocalState;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.state.catalog.Service;
 
-/// The health of local services, which also determines the HTTP status:
-/// `/v1/agent/health/service/…`.
+/// The health of local services or [agentless ones][RegistryChoice], which also determines the HTTP
+/// status: `/v1/agent/health/service/…`.
 public final class LocalHealthRoutes {
   private final LocalState state;
   private final ServiceJson serviceJson;
+  private final RegistryChoice registry;
+  private final AgentlessRequests agentless;
 
-  public LocalHealthRoutes(LocalState state, String datacenter) {
+  public LocalHealthRoutes(
+      LocalState state, String datacenter, RegistryChoice registry, AgentlessRequests agentless) {
+    this.registry = registry;
+    this.agentless = agentless;
     this.state = state;
     serviceJson = new ServiceJson(datacenter);
   }
 
   public void addTo(Routes routes) {
-    routes
-        .at("/v1/agent/health/service/id/{id}")
-        .on("GET", Guard.DECIDED_BY_ENDPOINT, this::byId)
-        .describe(
-            "readLocalHealth",
-            "Read the health of a service of the agent; the status is 429 for a warning and 503 if"
-                + " it is critical",
-            ApiType.LOCAL_HEALTH.or(ApiType.STRING),
-            ApiType.TEXT)
-        .takes(Parameter.FORMAT_HEALTH)
-        .documentsStatus(404, 429, 503);
-    routes
-        .at("/v1/agent/health/service/name/{service}")
-        .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName)
-        .describe(
-            "listLocalHealth",
-            "Read the health of the agent's services of one name",
-            ApiType.LOCAL_HEALTH.list(),
-            ApiType.TEXT)
-        .takes(Parameter.FORMAT_HEALTH)
-        .documentsStatus(404, 429, 503);
+    RegistryChoice.declare(
+        routes
+            .at("/v1/agent/health/service/id/{id}")
+            .on("GET", Guard.DECIDED_BY_ENDPOINT, this::byId)
+            .describe(
+                "readLocalHealth",
+                "Read the health of a service of the agent; the status is 429 for a warning and 503"
+                    + " if it is critical",
+                ApiType.LOCAL_HEALTH.or(ApiType.STRING),
+                ApiType.TEXT)
+            .takes(Parameter.FORMAT_HEALTH)
+            .documentsStatus(404, 429, 503));
+    RegistryChoice.declare(
+        routes
+            .at("/v1/agent/health/service/name/{service}")
+            .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName)
+            .describe(
+                "listLocalHealth",
+                "Read the health of the agent's services of one name",
+                ApiType.LOCAL_HEALTH.list(),
+                ApiType.TEXT)
+            .takes(Parameter.FORMAT_HEALTH)
+            .documentsStatus(404, 429, 503));
   }
 
   private void byId(ApiRequest request) {
@@ -62,13 +70,31 @@ public final class LocalHealthRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing serviceID");
     }
-    Optional<Service> service = state.service(id).map(LocalService::service);
-    if (service.isEmpty()) {
+    registry.choose(
+        request,
+        () -> state.service(id).isPresent(),
+        () ->
+            respond(request, id, state.service(id).map(it -> LocalHealth.of(state, it.service()))),
+        () ->
+            agentless.read(
+                request,
+                new Instances(id, ""),
+                found -> respond(request, id, healthOf(found).findFirst())));
+  }
+
+  private static Stream<LocalHealth> healthOf(List<Instance> instances) {
+    return instances.stream().map(it -> new LocalHealth(it.service(), it.checks()));
+  }
+
+  private void respond(ApiRequest request, String id, Optional<LocalHealth> found) {
+    if (found.isEmpty()) {
       unknownId(request, "ServiceId " + id + " not found");
       return;
     }
-    request.caller().require(AgentPermissions.toReadService(service.get().name()).concealingName());
-    LocalHealth health = LocalHealth.of(state, service.get());
+    LocalHealth health = found.get();
+    request
+        .caller()
+        .require(AgentPermissions.toReadService(health.service().name()).concealingName());
     if (wantsText(request)) {
       text(request, httpStatus(health.status()), health.status().text());
     } else {
@@ -99,7 +125,24 @@ public final class LocalHealthRoutes {
     if (name.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing service Name");
     }
-    List<LocalHealth> all = LocalHealth.named(state, name);
+    List<LocalHealth> local = LocalHealth.named(state, name);
+    registry.choose(
+        request,
+        () -> false,
+        () -> respond(request, name, local),
+        () ->
+            agentless.read(
+                request,
+                new Instances("", name),
+                found ->
+                    respond(
+                        request,
+                        name,
+                        RegistryChoice.merged(
+                            request, local, healthOf(found), it -> it.service().id()))));
+  }
+
+  private void respond(ApiRequest request, String name, List<LocalHealth> all) {
     LocalHealth.Status worst = LocalHealth.worst(all);
     int status = all.isEmpty() ? 404 : httpStatus(worst);
     String reason = all.isEmpty() ? "ServiceName " + name + " Not Found" : worst.text();

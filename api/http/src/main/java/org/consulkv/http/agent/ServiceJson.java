@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import org.consulkv.base.digest.Sha256;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Headers;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.MeshValidator;
 import org.consulkv.server.discovery.catalog.ProxyJson;
@@ -61,7 +63,13 @@ public record ServiceJson(String datacenter) {
     return HexFormat.of().formatHex(all, 0, HASH_BYTES);
   }
 
-  /// Writes an object with all services by id.
+  /// Writes an object with all services by id. Sends one service with its hash.
+  void respond(ApiRequest request, Service service) {
+    String hash = hash(service);
+    request.json(
+        request.reply(200).header(Headers.CONTENT_HASH, hash), json -> write(json, service, hash));
+  }
+
   void map(JsonGenerator json, List<Service> services) throws IOException {
     json.writeStartObject();
     for (Service service : services) {

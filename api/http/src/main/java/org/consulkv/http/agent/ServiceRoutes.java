@@ -20,6 +20,8 @@ import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalService;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogResources;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -30,8 +32,8 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.catalog.Service;
 
-/// The services of the local agent, and maintenance mode: `/v1/agent/services`,
-/// `/v1/agent/service/…` and `/v1/agent/maintenance`.
+/// The services of the local agent or [agentless ones][RegistryChoice], and maintenance mode:
+/// `/v1/agent/services`, `/v1/agent/service/…` and `/v1/agent/maintenance`.
 public final class ServiceRoutes {
   private final LocalState state;
   private final LocalPermissions permissions;
@@ -40,6 +42,8 @@ public final class ServiceRoutes {
   private final WaitTimes waits;
   private final LocalChanges changes;
   private final LocalFilters filters;
+  private final RegistryChoice registry;
+  private final AgentlessRequests agentless;
 
   public ServiceRoutes(
       LocalState state,
@@ -47,7 +51,11 @@ public final class ServiceRoutes {
       String datacenter,
       WaitTimes waits,
       LocalChanges changes,
-      LocalFilters filters) {
+      LocalFilters filters,
+      RegistryChoice registry,
+      AgentlessRequests agentless) {
+    this.registry = registry;
+    this.agentless = agentless;
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
@@ -85,7 +93,7 @@ public final class ServiceRoutes {
                 .describe(
                     "setServiceMaintenance", "Enable or disable maintenance mode for a service")
                 .takes(Parameter.ENABLE, Parameter.REASON))
-        .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
+        .forEach(route -> RegistryChoice.declare(route.with(Route.Trait.REFUSES_NAMESPACES)));
     routes
         .at("/v1/agent/maintenance")
         .on("PUT", Guard.NODE_WRITE, this::maintainNode)
@@ -94,12 +102,33 @@ public final class ServiceRoutes {
   }
 
   private void services(ApiRequest request) {
-    List<Service> readable =
-        request
-            .caller()
-            .readable(
-                AgentPermissions.SERVICES,
-                state.services().stream().map(LocalService::service).toList());
+    registry.choose(
+        request,
+        () -> false,
+        () -> list(request, localServices(request)),
+        () ->
+            agentless.read(
+                request,
+                Instances.ALL,
+                found ->
+                    list(
+                        request,
+                        RegistryChoice.merged(
+                            request,
+                            localServices(request),
+                            found.stream().map(Instance::service),
+                            Service::id))));
+  }
+
+  private List<Service> localServices(ApiRequest request) {
+    return request
+        .caller()
+        .readable(
+            AgentPermissions.SERVICES,
+            state.services().stream().map(LocalService::service).toList());
+  }
+
+  private void list(ApiRequest request, List<Service> readable) {
     String filter = request.query().first(Parameter.FILTER);
     request.follow(
         filters.select(
@@ -111,8 +140,23 @@ public final class ServiceRoutes {
   }
 
   private void service(ApiRequest request) {
-    new BlockingServiceRead(request, state, serviceJson, request.restText())
-        .answer(waits.nanos(wait(request)));
+    String id = request.restText();
+    long waitNanos = waits.nanos(wait(request));
+    Runnable local =
+        () -> new BlockingServiceRead(request, state, serviceJson, id).answer(waitNanos);
+    if (id.isEmpty()) {
+      local.run();
+    } else {
+      choose(
+          request,
+          id,
+          local,
+          () -> new AgentlessServiceRead(request, agentless, serviceJson, id, waitNanos).answer());
+    }
+  }
+
+  private void choose(ApiRequest request, String id, Runnable local, Runnable replicated) {
+    registry.choose(request, () -> state.service(id).isPresent(), local, replicated);
   }
 
   private static Duration wait(ApiRequest request) {
@@ -140,10 +184,15 @@ public final class ServiceRoutes {
                 .toList());
 
     boolean replaces = request.query().isOn(Parameter.REPLACE_EXISTING_CHECKS);
-    changes.apply(
+    registry.choose(
         request,
-        () -> permissions.toRegister(definition),
-        () -> registrations.register(definition, Origin.REMOTE, replaces));
+        () -> false,
+        () ->
+            changes.apply(
+                request,
+                () -> permissions.toRegister(definition),
+                () -> registrations.register(definition, Origin.REMOTE, replaces)),
+        () -> agentless.register(request, definition, replaces));
   }
 
   private void deregister(ApiRequest request) {
@@ -151,17 +200,25 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
-    changes.apply(
+    choose(
         request,
-        () -> toDeregister(id),
-        () -> registrations.deregisterService(id, request.token()));
+        id,
+        () ->
+            changes.apply(
+                request,
+                () -> toDeregister(id),
+                () -> registrations.deregisterService(id, request.token())),
+        () -> agentless.deregister(request, id, ""));
   }
 
   private Permission toDeregister(String id) {
     if (state.service(id).isEmpty()) {
       throw new ApiException(
           ErrorKind.NOT_FOUND,
-          "Unknown service ID " + Quoting.go(id) + ": this agent has no service with that ID");
+          "Unknown service ID "
+              + Quoting.go(id)
+              + ": this agent has no service with that ID"
+              + RegistryChoice.HINT);
     }
     return permissions.toDeregisterService(id);
   }
@@ -173,10 +230,15 @@ public final class ServiceRoutes {
     }
     boolean enable = RegisterRoutes.enable(request);
     String reason = request.query().first(Parameter.REASON);
-    changes.apply(
+    choose(
         request,
-        () -> permissions.toChangeService(id),
-        () -> registrations.maintainService(id, enable, reason, request.token()));
+        id,
+        () ->
+            changes.apply(
+                request,
+                () -> permissions.toChangeService(id),
+                () -> registrations.maintainService(id, enable, reason, request.token())),
+        () -> agentless.maintain(request, id, enable, reason));
   }
 
   private void maintainNode(ApiRequest request) {

@@ -53,6 +53,7 @@ public final class ApiRequest implements Admission {
   private @Nullable Exchange exchange;
   private long startNanos;
   private List<String> ignoredParameters = List.of();
+  private boolean agentless;
 
   /// Null until the request is passed to the gateway.
   private @Nullable Envelope envelope;
@@ -466,7 +467,13 @@ public final class ApiRequest implements Admission {
 
   /// A response with the headers that all endpoints share.
   public Response reply(int status) {
-    return api.reply(status, settings()).reportsWrite(isWrite()).sentTo(callerId());
+    Response reply = api.reply(status, settings()).reportsWrite(isWrite()).sentTo(callerId());
+    return agentless ? reply.header(Headers.AGENTLESS, "true") : reply;
+  }
+
+  /// Adds [Headers#AGENTLESS] to the response, also to an error.
+  public void markAgentless() {
+    agentless = true;
   }
 
   /// The caller whose share the response uses.
@@ -515,7 +522,8 @@ public final class ApiRequest implements Admission {
 
   /// Sends an error response, without a retry.
   public void sendError(Throwable problem) {
-    send(api.failure(route, methodName, settings(), problem));
+    Response reply = api.failure(route, methodName, settings(), problem);
+    send(agentless ? reply.header(Headers.AGENTLESS, "true") : reply);
   }
 
   /// Calls `then` with the future's value, on this request's event loop. A failed future results in

@@ -30,6 +30,9 @@ public final class Headers {
   public static final HeaderName CONTENT_HASH = HeaderName.of("X-Consul-Contenthash");
   public static final HeaderName REASON = HeaderName.of("X-Consul-Reason");
 
+  /// Marks the response to a request for an agentless instance.
+  public static final HeaderName AGENTLESS = HeaderName.of("X-Consul-Agentless");
+
   /// Reports a problem with a request that has succeeded.
   public static final HeaderName WARNING = HeaderName.of("X-Consul-Warning");
 

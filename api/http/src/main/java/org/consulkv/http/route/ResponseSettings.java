@@ -11,15 +11,20 @@ import org.consulkv.config.AgentConfig;
 ///   other datacenters are returned with their WAN addresses; otherwise empty
 /// @param discoveryMaxStale largest staleness of reads about services; zero if they may not be
 ///   stale
-public record ResponseSettings(boolean pretty, String translatesFor, Duration discoveryMaxStale) {
+/// @param agentless `agentless.enabled`, which decides the node of a new session
+public record ResponseSettings(
+    boolean pretty, String translatesFor, Duration discoveryMaxStale, boolean agentless) {
   public static ResponseSettings of(AgentConfig agent) {
     return new ResponseSettings(
-        agent.role().dev(), agent.dns().translatesFor(), agent.queries().discoveryMaxStale());
+        agent.role().dev(),
+        agent.dns().translatesFor(),
+        agent.queries().discoveryMaxStale(),
+        agent.agentless().enabled());
   }
 
   /// The same without indentation.
   public ResponseSettings compact() {
-    return pretty ? new ResponseSettings(false, translatesFor, discoveryMaxStale) : this;
+    return pretty ? new ResponseSettings(false, translatesFor, discoveryMaxStale, agentless) : this;
   }
 
   /// Whether `translate_wan_addrs` is set.

@@ -9,6 +9,11 @@ import static org.consulkv.http.schema.ApiType.UINT64;
 /// The query parameters of the API. A route declares those that it takes, and its endpoint reads
 /// them by the same constants. A name with several meanings has one constant for each.
 public enum Parameter {
+  AGENTLESS(
+      "agentless",
+      BOOL,
+      "Uses the instances that are registered with the cluster, or with false those of this agent."
+          + " The default is the agent's setting agentless.enabled."),
   ACQUIRE("acquire", STRING, "Acquires the lock for this session."),
   ADDRESS("address", STRING, "The server's address with its port."),
   AFTER("after", STRING, "Continues after this key."),

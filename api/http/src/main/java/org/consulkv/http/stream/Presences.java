@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -30,9 +31,10 @@ import org.slf4j.LoggerFactory;
 /// that dies, so that takes milliseconds instead of a TTL.
 ///
 /// Each request has two steps: its heartbeat, and its end. The steps of all requests for one check
-/// run one after another. For a key they are calls to the leader, which can take seconds during an
-/// election. Without that order, the report of a closed request could overtake the heartbeat with
-/// which the client has reconnected, and leave a living instance critical.
+/// run one after another. For a key or an agentless instance they are calls to the leader, which
+/// can take seconds during an election. Without that order, the report of a closed request could
+/// overtake the heartbeat with which the client has reconnected, and leave a living instance
+/// critical.
 ///
 /// The end of a request is reported only if all of this holds:
 ///
@@ -61,9 +63,12 @@ public final class Presences {
     /// Completes with the latest step, and never fails. Guarded by the lock.
     private CompletableFuture<?> lastStep = DONE;
 
-    /// The number of requests between their two steps, by [Registration#id]. Only steps use it.
-    private final Map<String, Integer> present = new HashMap<>();
+    /// The requests between their two steps, by [Registration#id]. Only steps use it.
+    private final Map<String, Present> present = new HashMap<>();
   }
+
+  /// @param latest the [Registration#request] of the last one that was opened
+  private record Present(int count, String latest) {}
 
   /// The check that a heartbeat has reached, as opposed to a later one with the same name.
   public interface Registration {
@@ -73,9 +78,16 @@ public final class Presences {
       return "";
     }
 
+    /// Identifies the request at the leader, if that keeps the check.
+    default String request() {
+      return "";
+    }
+
     /// Reports it as critical with [PresenceOutput#LOST], if it still exists and the request's
     /// token still permits that. Runs on the event loop of the request.
-    CompletableFuture<?> reportLoss();
+    ///
+    /// @param latestRequest the last [#request] for it that this agent has opened. All have ended
+    CompletableFuture<?> reportLoss(String latestRequest);
 
     /// Watches for its removal, unless [#checkRemoved] reports that. Returns the action that stops
     /// watching.
@@ -179,7 +191,10 @@ public final class Presences {
 
     private void established(Registration reached) {
       registration = reached;
-      subject.present.merge(reached.id(), 1, Integer::sum);
+      subject.present.merge(
+          reached.id(),
+          new Present(1, reached.request()),
+          (old, one) -> new Present(old.count() + 1, one.latest()));
       if (!ended) {
         stopWatching = reached.watch(this::removed);
         output = EventStream.begin(request, format);
@@ -258,10 +273,12 @@ public final class Presences {
       if (registration == null) {
         return DONE;
       }
-      Integer others =
-          subject.present.computeIfPresent(
-              registration.id(), (_, count) -> count == 1 ? null : count - 1);
-      return byClient && others == null ? registration.reportLoss() : DONE;
+      Present all = Objects.requireNonNull(subject.present.remove(registration.id()));
+      if (all.count() > 1) {
+        subject.present.put(registration.id(), new Present(all.count() - 1, all.latest()));
+        return DONE;
+      }
+      return byClient ? registration.reportLoss(all.latest()) : DONE;
     }
 
     private void forget() {

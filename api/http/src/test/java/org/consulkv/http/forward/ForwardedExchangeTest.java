@@ -43,7 +43,7 @@ class ForwardedExchangeTest {
 
   @Test
   void refusesAPaddedAddressOfTheClient() {
-    var settings = new ResponseSettings(false, "", Duration.ZERO);
+    var settings = new ResponseSettings(false, "", Duration.ZERO, false);
     var origin = new RequestOrigin("n1", "::1%" + "0".repeat(100_000), settings, false, 1, "dc1");
 
     assertThatThrownBy(() -> ReceivedExchange.address(origin))
@@ -78,7 +78,7 @@ class ForwardedExchangeTest {
   }
 
   private ForwardedExchange exchange(String method, String target) {
-    var settings = new ResponseSettings(false, "", Duration.ZERO);
+    var settings = new ResponseSettings(false, "", Duration.ZERO, false);
     var origin = new RequestOrigin("n1", "", settings, false, 1, "dc1");
     return new ForwardedExchange(
         new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin),

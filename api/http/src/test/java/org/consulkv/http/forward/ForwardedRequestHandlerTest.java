@@ -73,7 +73,7 @@ class ForwardedRequestHandlerTest {
       String agent, String client, String target, Bytes body) {
     var origin =
         new RequestOrigin(
-            "", client, new ResponseSettings(false, "", Duration.ZERO), false, 1, "dc1");
+            "", client, new ResponseSettings(false, "", Duration.ZERO, false), false, 1, "dc1");
     var request = new ForwardedRequest("PUT", target, List.of(), body, body.length(), origin);
     Bytes encoded = ApiCalls.API.encodeRequest(request);
     return new RpcPeer(agent, "", "")

@@ -1,5 +1,6 @@
 package org.consulkv.base.text;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /// Writes text as a string literal in double quotes.
@@ -66,6 +67,16 @@ public final class Quoting {
 
   private static boolean isEscapedInJson(char c) {
     return c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029';
+  }
+
+  /// The start of a text, followed by its total length if that exceeds the limit.
+  public static String head(String text, int limitBytes) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (bytes.length <= limitBytes) {
+      return text;
+    }
+    String kept = new String(bytes, 0, limitBytes, StandardCharsets.UTF_8);
+    return kept + " ... (captured " + limitBytes + " of " + bytes.length + " bytes)";
   }
 
   /// Cuts a text after so many characters, and marks the cut with `...`.

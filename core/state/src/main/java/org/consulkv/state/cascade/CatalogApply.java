@@ -3,6 +3,7 @@ package org.consulkv.state.cascade;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -15,6 +16,10 @@ import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.catalog.Service;
 
 /// Applies catalog commands, and the operations on the catalog within transactions.
+///
+/// Every change that clients and agents can make passes this class, so it protects the [virtual
+/// node][AgentlessNode]. They can remove its instances and checks, and put an instance in
+/// maintenance mode. Anything else would affect all instances, or add a check that nobody runs.
 public final class CatalogApply {
   /// The maximum number of bytes that the checks of one command may copy from their services.
   public static final long MAX_COPIED_BYTES = 16L << 20;
@@ -33,11 +38,17 @@ public final class CatalogApply {
         removeCheck(txn, d.node(), d.checkId());
         yield CatalogOutcome.DONE;
       }
-      case Deregister d -> {
-        removeNode(txn, d.node());
-        yield CatalogOutcome.DONE;
-      }
+      case Deregister d -> deregisterNode(txn, d.node());
     };
+  }
+
+  private static Outcome deregisterNode(Transaction txn, String name) {
+    try {
+      removeNode(txn, name);
+      return CatalogOutcome.DONE;
+    } catch (CatalogConflict conflict) {
+      return new Outcome.Failed(conflict.reason());
+    }
   }
 
   private static boolean belongsToOwner(Transaction txn, Deregister command) {
@@ -55,10 +66,10 @@ public final class CatalogApply {
       Node node = register.node();
       boolean exists = txn.first(CatalogTables.NODE_NAME, node.name()).isPresent();
       if (!exists || !register.skipNodeUpdate()) {
-        NodeApply.put(txn, node);
+        putNode(txn, node);
       }
       if (register.service().isPresent()) {
-        ServiceApply.put(txn, register.service().get());
+        putService(txn, register.service().get());
       }
       for (Check check : register.checks()) {
         putRegisteredCheck(txn, check);
@@ -71,6 +82,9 @@ public final class CatalogApply {
   }
 
   private static void putRegisteredCheck(Transaction txn, Check check) throws CatalogConflict {
+    if (!isServiceMaintenance(check)) {
+      requireUnreserved(txn, check.node());
+    }
     try {
       CheckApply.put(txn, check);
     } catch (CatalogConflict conflict) {
@@ -79,19 +93,45 @@ public final class CatalogApply {
     }
   }
 
+  private static boolean isServiceMaintenance(Check check) {
+    return !check.serviceId().isEmpty()
+        && check.status().equals(Check.CRITICAL)
+        && FoldedName.same(check.id(), Check.SERVICE_MAINTENANCE + check.serviceId());
+  }
+
+  private static void requireUnreserved(Transaction txn, String node) throws CatalogConflict {
+    if (AgentlessNode.isReserved(txn, node)) {
+      throw new CatalogConflict(
+          "the node "
+              + AgentlessNode.NAME
+              + " is reserved for agentless instances; register them with"
+              + " /v1/agent/service/register?agentless");
+    }
+  }
+
   public static void putNode(Transaction txn, Node node) throws CatalogConflict {
+    requireUnreserved(txn, node.name());
     NodeApply.put(txn, node);
   }
 
   public static void putService(Transaction txn, Service service) throws CatalogConflict {
+    requireUnreserved(txn, service.node());
     ServiceApply.put(txn, service);
   }
 
   public static void putCheck(Transaction txn, Check check) throws CatalogConflict {
+    requireUnreserved(txn, check.node());
     CheckApply.put(txn, check);
   }
 
-  public static void removeNode(Transaction txn, String name) {
+  public static void removeNode(Transaction txn, String name) throws CatalogConflict {
+    if (AgentlessNode.is(txn, name)) {
+      throw new CatalogConflict(
+          "the node "
+              + AgentlessNode.NAME
+              + " holds all agentless instances and cannot be removed;"
+              + " deregister them by their ServiceID");
+    }
     txn.first(CatalogTables.NODE_NAME, name).ifPresent(node -> NodeApply.remove(txn, node));
   }
 

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
@@ -44,6 +46,9 @@ final class CatalogWork {
 
   /// Returns the sessions that depend on a check, once. Some may have ended already.
   List<Session> takeDependents(Transaction txn, Check check) {
+    if (AgentlessNode.is(txn, check.node())) {
+      return CheckDependent.sessionsOf(txn, check.id());
+    }
     List<Session> sessions =
         dependents
             .computeIfAbsent(FoldedName.of(check.node()), _ -> byCheck(txn, check.node()))

@@ -52,6 +52,16 @@ final class CheckApply {
       }
     }
     recordStatus(txn, old, check);
+    invalidateSessionsIfFailed(txn, check);
+  }
+
+  /// Sets the result of a stored check, with the effect on sessions that [#put] has.
+  static void store(Transaction txn, Check old, String status, String output) {
+    report(txn, old, status, output);
+    invalidateSessionsIfFailed(txn, old.withResult(status, output));
+  }
+
+  private static void invalidateSessionsIfFailed(Transaction txn, Check check) {
     if (check.status().equals(Check.CRITICAL) && !hasOnlyLostPresence(check)) {
       invalidateSessions(txn, check);
     }
@@ -108,6 +118,7 @@ final class CheckApply {
             .orElseThrow();
     txn.remove(CatalogTables.CHECKS, check);
     historyOf(txn, check).ifPresent(row -> txn.remove(CheckHistory.TABLE, row));
+    AgentlessApply.checkRemoved(txn, check);
     markChanged(txn, check);
     invalidateSessions(txn, check);
   }

@@ -7,6 +7,8 @@ import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
@@ -43,6 +45,9 @@ public final class SessionApply {
         continue;
       }
       txn.remove(SessionTable.TABLE, session);
+      if (AgentlessNode.is(txn, session.node())) {
+        CheckDependent.remove(txn, session);
+      }
       KvApply.releaseLocks(txn, session);
       QueryApply.removeQueriesOf(txn, session);
       if (CatalogWork.of(txn).endsChecksOf(session)) {
@@ -75,6 +80,9 @@ public final class SessionApply {
       }
     }
     txn.put(SessionTable.TABLE, session.createdAt(txn.index()));
+    if (AgentlessNode.is(txn, session.node())) {
+      CheckDependent.add(txn, session);
+    }
     for (Check check : CheckApply.following(txn, session)) {
       CheckApply.report(txn, check, Check.PASSING, "The session is alive");
     }

@@ -3,6 +3,7 @@ package org.consulkv.state.coordinate;
 import org.consulkv.state.Index;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.coordinate.CoordinateCommand.Update;
 
@@ -13,7 +14,8 @@ public final class CoordinateApply {
     return switch (command) {
       case Update update -> {
         for (NodeCoordinate coordinate : update.coordinates()) {
-          if (txn.first(CatalogTables.NODE_NAME, coordinate.node()).isPresent()) {
+          if (txn.first(CatalogTables.NODE_NAME, coordinate.node()).isPresent()
+              && !AgentlessNode.is(txn, coordinate.node())) {
             txn.put(CoordinateTable.TABLE, coordinate.withIndex(txn.index()));
           }
         }

@@ -87,7 +87,7 @@ public record KeyFailure(
   private static Optional<Duration> ofOwn(StateView view, BoundKey bound, CheckState check) {
     boolean excused =
         view.first(BindingTables.OUTPUT_ID, bound.key(), WatchSet.NONE)
-            .filter(row -> isExcused(row.output()) || row.output().startsWith(CANNOT_RUN))
+            .filter(row -> isInconclusive(row.output()))
             .isPresent();
     boolean suspended = bound.ownId().isEmpty();
     if (excused || suspended) {
@@ -117,6 +117,12 @@ public record KeyFailure(
     return check.type().equals("ttl")
         ? reported.filter(_ -> state.history().count() > 1)
         : Optional.of(MIN_WITHOUT_OUTPUT);
+  }
+
+  /// Whether a critical result that the cluster has determined itself proves no failure of the
+  /// target, and so removes nothing.
+  public static boolean isInconclusive(String output) {
+    return isExcused(output) || output.startsWith(CANNOT_RUN);
   }
 
   private static boolean isExcused(String output) {

@@ -48,6 +48,14 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
     /// In place of a node: the check runs on whichever server leads.
     public static final String SERVERS = "";
 
+    /// The usual memory of a running probe with its connection, its output and a short definition.
+    public static final int PROBE_BYTES = 12 << 10;
+
+    private static final int SHORT_DEFINITION_BYTES = 256;
+
+    /// A parsed definition is this many times as large as its JSON if it has many short headers.
+    private static final int DEFINITION_FACTOR = 16;
+
     /// A check without a grace period.
     public OwnCheck(
         String node,
@@ -57,6 +65,13 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
         Duration ttl,
         String initialStatus) {
       this(node, type, target, definition, ttl, initialStatus, Duration.ZERO);
+    }
+
+    /// The memory of a running probe. Servers add it up when they apply commands, so another
+    /// estimate needs a new state version.
+    public static long probeBytes(Bytes definition) {
+      return PROBE_BYTES
+          + (long) DEFINITION_FACTOR * Math.max(0, definition.length() - SHORT_DEFINITION_BYTES);
     }
 
     public boolean isOfServers() {

@@ -26,10 +26,6 @@ public final class BindingTables {
       return own != null && own.ttl().isPositive() && !ownId.isEmpty();
     }
 
-    private Optional<Key> timedKey() {
-      return Optional.of(key).filter(_ -> hasTtlCheck() || !binding.deleteAfter().isZero());
-    }
-
     private Optional<NodeScopedId> ownCheck() {
       return Optional.ofNullable(binding.own())
           .filter(_ -> !isSuspended())
@@ -51,12 +47,20 @@ public final class BindingTables {
   public static final Index<BoundKey, NodeScopedId> OWN_CHECK =
       Index.sparseUnique("own-check", BoundKey::ownCheck, at -> Index.nameKey(at.node(), at.id()));
 
-  /// The keys for which the leader measures a time: those with a TTL check or `deleteAfter`.
-  public static final Index<BoundKey, Key> TIMED =
-      Index.sparseUnique("timed", BoundKey::timedKey, Key::encoded);
+  /// The keys with a TTL check.
+  public static final Index<BoundKey, Key> TTL_CHECK =
+      Index.sparseUnique(
+          "ttl-check", row -> Optional.of(row.key()).filter(_ -> row.hasTtlCheck()), Key::encoded);
+
+  /// The keys with `deleteAfter`.
+  public static final Index<BoundKey, Key> DELETE_AFTER =
+      Index.sparseUnique(
+          "delete-after",
+          row -> Optional.of(row.key()).filter(_ -> !row.binding().deleteAfter().isZero()),
+          Key::encoded);
 
   public static final Table<BoundKey> BINDINGS =
-      Table.of(29, KvCodec.BOUND_KEY, BoundKey::index, ID, OWN_CHECK, TIMED);
+      Table.of(29, KvCodec.BOUND_KEY, BoundKey::index, ID, OWN_CHECK, TTL_CHECK, DELETE_AFTER);
 
   public static final Index<OwnStatus, Key> STATUS_ID =
       Index.unique("id", OwnStatus::key, Key::encoded);

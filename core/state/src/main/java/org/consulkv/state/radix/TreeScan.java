@@ -5,7 +5,11 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +71,27 @@ public final class TreeScan<V> {
       }
     }
     return next();
+  }
+
+  /// The remaining values, which are read as the stream is consumed.
+  public Stream<V> stream() {
+    return stream(Long.MIN_VALUE);
+  }
+
+  /// As [#stream()], with the values of [#nextChangedAfter].
+  public Stream<V> stream(long changedAfter) {
+    return StreamSupport.stream(
+        new Spliterators.AbstractSpliterator<V>(Long.MAX_VALUE, Spliterator.ORDERED) {
+          @Override
+          public boolean tryAdvance(Consumer<? super V> action) {
+            V value = nextChangedAfter(changedAfter);
+            if (value != null) {
+              action.accept(value);
+            }
+            return value != null;
+          }
+        },
+        false);
   }
 
   /// Skips all keys that are less than the given one, without visiting them.

@@ -15,6 +15,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.LogCodec;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.acl.AclCodec;
+import org.consulkv.state.agentless.AgentlessCodec;
 import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
 import org.consulkv.state.catalog.CatalogCodec;
@@ -57,6 +58,7 @@ public final class CommandCodec {
                 HistoryCodec.COMMANDS,
                 SessionCodec.COMMANDS,
                 CatalogCodec.COMMANDS,
+                AgentlessCodec.COMMANDS,
                 CoordinateCodec.COMMANDS,
                 TxnCodec.COMMANDS,
                 RestoreCodec.COMMANDS,

@@ -7,6 +7,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.autopilot.AutopilotCommand;
 import org.consulkv.state.ca.CaCommand;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -102,6 +103,7 @@ public record KeyScope(Key prefix) {
       case ExtendedKvCommand.Report _,
           SessionCommand _,
           CatalogCommand _,
+          AgentlessCommand _,
           CoordinateCommand _,
           QueryCommand _,
           AutopilotCommand _,

@@ -10,6 +10,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.history.HistoryUsage;
@@ -57,7 +58,7 @@ public final class ProbeGuard {
       case AuthorizedCommand authorized -> isExempt(txn, authorized.command());
       case KvCommand.ValueWrite write -> ValueTargets.binding(txn, write.key()).isEmpty();
       case ExtendedKvCommand.Write write -> write.binding() == null && isExempt(txn, write.write());
-      case KvCommand.Delete _, CatalogCommand _, RestoreCommand _ -> true;
+      case KvCommand.Delete _, CatalogCommand _, AgentlessCommand _, RestoreCommand _ -> true;
       default -> false;
     };
   }

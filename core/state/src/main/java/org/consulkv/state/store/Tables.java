@@ -3,6 +3,9 @@ package org.consulkv.state.store;
 import java.util.List;
 import org.consulkv.state.Schema;
 import org.consulkv.state.acl.AclTables;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
@@ -62,7 +65,10 @@ public final class Tables {
               BindingTables.OUTPUTS,
               SyncTable.TABLE,
               ReapedFolders.TABLE,
-              AclTables.TOKEN_LIMITS));
+              AclTables.TOKEN_LIMITS,
+              AgentlessNode.TABLE,
+              AgentlessCheck.TABLE,
+              CheckDependent.TABLE));
 
   private Tables() {}
 }

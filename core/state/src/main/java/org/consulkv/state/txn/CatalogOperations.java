@@ -1,7 +1,6 @@
 package org.consulkv.state.txn;
 
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.consulkv.ports.Invariant;
@@ -31,8 +30,8 @@ final class CatalogOperations {
       Function<StateView, Optional<T>> row,
       Function<T, Result> result,
       ToLongFunction<T> index,
-      Put put,
-      Consumer<Transaction> remove) {
+      Edit put,
+      Edit remove) {
     Optional<Result> find(StateView view) {
       return row.apply(view).map(result);
     }
@@ -42,7 +41,7 @@ final class CatalogOperations {
     }
   }
 
-  private interface Put {
+  private interface Edit {
     void accept(Transaction txn) throws CatalogConflict;
   }
 
@@ -122,8 +121,12 @@ final class CatalogOperations {
   }
 
   private static Step remove(Transaction txn, Subject<?> subject) {
-    subject.remove().accept(txn);
-    return Step.NOTHING;
+    try {
+      subject.remove().accept(txn);
+      return Step.NOTHING;
+    } catch (CatalogConflict conflict) {
+      return new Step.Failed(conflict.reason());
+    }
   }
 
   private static Subject<Node> subject(Node node) {

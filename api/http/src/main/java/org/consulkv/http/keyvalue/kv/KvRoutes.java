@@ -17,10 +17,12 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;
+import org.consulkv.http.stream.LeaderPresences;
 import org.consulkv.http.stream.Presences;
 import org.consulkv.http.stream.RowPolls;
 import org.consulkv.ports.Clock;
 import org.consulkv.routing.router.Cluster;
+import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Permission;
@@ -72,11 +74,11 @@ public final class KvRoutes {
   private final ReadHandler reading;
   private final Clock clock;
   private final ChangeFeeds changes;
-  private final KeyPresences presences;
+  private final LeaderPresences presences;
 
   /// @param clock the one that dates changes, for ages such as `at=5m`
   public KvRoutes(ReadHandler reading, Cluster cluster, Clock clock) {
-    presences = new KeyPresences(cluster);
+    presences = new LeaderPresences(cluster);
     this.clock = clock;
     changes = new ChangeFeeds(reading);
     this.reading = reading;
@@ -358,7 +360,26 @@ public final class KvRoutes {
       request.run(heartbeat, _ -> request.json(json -> json.writeBoolean(true)));
       return;
     }
-    presences.open(request, heartbeat);
+    String datacenter =
+        request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
+    presences.open(request, new KeyTarget(heartbeat.key()), datacenter, heartbeat.beat());
+  }
+
+  private record KeyTarget(Key key) implements LeaderPresences.Target {
+    @Override
+    public Read<String> id() {
+      return new KeyCheckOperations.TtlCheckId(key);
+    }
+
+    @Override
+    public Action<Void> heartbeat(String id, Beat beat) {
+      return new KeyCheckOperations.Heartbeat(key, id, beat);
+    }
+
+    @Override
+    public String toString() {
+      return "key:" + key;
+    }
   }
 
   private static void renew(ApiRequest request) {

@@ -9,6 +9,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.server.keyvalue.session.NodeChoice;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.state.session.Session;
@@ -54,8 +55,10 @@ public record SessionRoutes(ReadHandler reading) {
   }
 
   private void create(ApiRequest request) {
+    NodeChoice byDefault =
+        request.settings().agentless() ? NodeChoice.AGENTLESS_AGENT : NodeChoice.AGENT;
     request.decode(
-        bytes -> new SessionOperations.Create(SessionJson.request(bytes, request.nodeName())),
+        bytes -> SessionJson.request(bytes, request.nodeName(), byDefault),
         create ->
             request.run(
                 create,

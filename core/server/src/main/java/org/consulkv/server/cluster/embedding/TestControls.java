@@ -3,10 +3,10 @@ package org.consulkv.server.cluster.embedding;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.discovery.checks.TtlMonitor;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.kv.LockDelays;
 import org.consulkv.state.Command;
 import org.consulkv.state.kv.ExtendedKvCommand;
@@ -55,12 +55,12 @@ public final class TestControls {
     }
   }
 
-  /// Runs [KeyCheckMaintenance#expireChecks], and returns whether it has succeeded.
+  /// Runs [TtlMonitor#expireChecks], and returns whether it has succeeded.
   public record ExpireKeyChecks() implements Control<Boolean> {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       return context
-          .capability(KeyCheckMaintenance.class)
+          .capability(TtlMonitor.class)
           .expireChecks()
           .handle((_, failure) -> failure == null);
     }

@@ -9,6 +9,7 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.StateView;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
@@ -78,10 +79,11 @@ public final class CatalogWriteAccess {
     return Permission.all(needed);
   }
 
-  /// Permission for a node includes removing everything on it.
+  /// Permission for a node includes removing everything on it, except on the virtual node, where it
+  /// only permits probes.
   Permission toDeregister(Deregister request) {
     Permission node = node(request.node());
-    if (node.isGrantedBy(caller)
+    if ((node.isGrantedBy(caller) && !AgentlessNode.hasName(request.node()))
         || (request.serviceId().isEmpty() && request.checkId().isEmpty())) {
       return node;
     }

@@ -16,6 +16,7 @@ import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.state.StateView;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
@@ -139,7 +140,8 @@ final class MembershipPolicy {
   private static Map<String, ClusterMember> byName(List<ClusterMember> members) {
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     for (ClusterMember member : members) {
-      if (FoldedName.problem("node_name", member.name()).isPresent()) {
+      if (FoldedName.problem("node_name", member.name()).isPresent()
+          || AgentlessNode.hasName(member.name())) {
         continue; // our agents do not start with such a name
       }
       byName.merge(

@@ -7,6 +7,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Command;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.StateView;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.cascade.CatalogApply;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
@@ -56,6 +57,9 @@ public final class CommandSize {
               HeapSize.of(command)
                   + copied(
                       state, register.service().map(List::of).orElse(List.of()), register.checks());
+          case AgentlessCommand.Register register ->
+              HeapSize.of(command)
+                  + copied(state, register.service().stream().toList(), register.initialRows());
           case SyncCommand.Stage stage -> SyncCommand.Edit.bytes(stage.edits());
           case SyncCommand.Commit commit -> SyncCommand.Edit.bytes(commit.edits());
           case TxnCommand txn -> of(txn.operations(), state);

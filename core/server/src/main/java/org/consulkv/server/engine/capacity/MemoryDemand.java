@@ -3,6 +3,7 @@ package org.consulkv.server.engine.capacity;
 import java.util.List;
 import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.coordinate.CoordinateCommand;
@@ -44,6 +45,8 @@ enum MemoryDemand {
       case RestoreCommand _ -> DATA;
       case ConfigCommand.Set _, ConfigCommand.CompareAndSet _, AclCommand.Create _ -> DATA;
       case CatalogCommand.Register _,
+          AgentlessCommand.Register _,
+          AgentlessCommand.Report _,
           CoordinateCommand.Update _,
           SessionCommand.Create _,
           QueryCommand.Put _,

@@ -6,6 +6,8 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.autopilot.AutopilotCommand;
 import org.consulkv.state.ca.CaCommand;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -54,6 +56,7 @@ final class CommandCost {
           case KvCommand kv -> of(kv, state);
           case TxnCommand txn -> of(txn.operations(), state);
           case CatalogCommand catalog -> of(catalog, state);
+          case AgentlessCommand agentless -> of(agentless);
           case AuthorizedCommand authorized -> of(authorized.command(), state);
           case ExtendedKvCommand extended -> of(extended);
           case SessionCommand session -> of(session, state);
@@ -100,6 +103,7 @@ final class CommandCost {
     return command instanceof SessionCommand
         || command instanceof AclCommand
         || command instanceof ExtendedKvCommand.Renew
+        || command instanceof AgentlessCommand.Report
         || command instanceof ExtendedKvCommand.Report
         || (command instanceof AuthorizedCommand authorized && isEssential(authorized.command()));
   }
@@ -118,6 +122,15 @@ final class CommandCost {
       case ExtendedKvCommand.Report report -> Math.min(report.results().size(), COSTLY - 1);
       case ExtendedKvCommand.Write _, ExtendedKvCommand.Bind _, ExtendedKvCommand.Renew _ -> 1;
       case ExtendedKvCommand.Expire _ -> 1; // the leader limits the batch
+    };
+  }
+
+  /// Reports keep their order, as those of keys do.
+  private static long of(AgentlessCommand command) {
+    return switch (command) {
+      case AgentlessCommand.Register register -> register.checks().size();
+      case AgentlessCommand.Report report -> Math.min(report.results().size(), COSTLY - 1);
+      case AgentlessCommand.RemoveFailed _ -> 1; // the leader limits the batch
     };
   }
 
@@ -230,8 +243,12 @@ final class CommandCost {
         + sessionsOf(node, state);
   }
 
-  /// Counts the sessions that a failed or removed check of the node may end, and their locks.
+  /// Counts the sessions that a failed or removed check of the node may end, and their locks. On
+  /// the virtual node, a check finds its sessions without visiting the others.
   private static long sessionsOf(String node, StateView state) {
+    if (AgentlessNode.hasName(node)) {
+      return 0;
+    }
     TreeScan<Session> sessions = state.all(SessionTable.NODE, node, WatchSet.NONE);
     long rows = 0;
     for (Session next = sessions.next(); next != null && rows < COSTLY; next = sessions.next()) {

@@ -9,6 +9,7 @@ import org.consulkv.server.engine.settings.ServerLimits;
 import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.history.HistoryCommand;
@@ -74,7 +75,7 @@ public final class CommandStamper {
       case AuthorizedCommand authorized ->
           mayChangeChecks(authorized.command())
               || authorized.owners().stream().anyMatch(it -> it.kind() == Ownership.Kind.PROBES);
-      case CatalogCommand.Register _, TxnCommand _ -> true;
+      case CatalogCommand.Register _, AgentlessCommand _, TxnCommand _ -> true;
       default -> false;
     };
   }

@@ -10,6 +10,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Command;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -55,6 +56,8 @@ public final class NameValidator {
   private static List<?> rows(Command command) {
     return switch (command) {
       case CatalogCommand.Register register -> rows(register);
+      case AgentlessCommand.Register register ->
+          Stream.concat(register.service().stream(), register.initialRows().stream()).toList();
       case ExtendedKvCommand.Write write -> Stream.ofNullable(write.binding()).toList();
       case ExtendedKvCommand.Bind bind -> List.of(bind.binding());
       case TxnCommand transaction -> transaction.operations();

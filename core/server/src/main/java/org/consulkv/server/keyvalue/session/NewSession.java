@@ -2,6 +2,7 @@ package org.consulkv.server.keyvalue.session;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A request for a new session.
@@ -30,6 +31,16 @@ public record NewSession(
     checks = List.copyOf(checks);
     nodeChecks = nodeChecks == null ? null : List.copyOf(nodeChecks);
     serviceChecks = serviceChecks == null ? null : List.copyOf(serviceChecks);
+  }
+
+  /// The ids of all checks that it depends on.
+  List<String> dependencies() {
+    return Stream.of(
+            checks,
+            nodeChecks == null ? List.<String>of() : nodeChecks,
+            serviceChecks == null ? List.<String>of() : serviceChecks)
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// A session with default values.

@@ -63,12 +63,18 @@ public final class SessionJson {
 
   /// Reads the body of a request for a session, which may be empty.
   ///
-  /// @param self the node to use if the body has none
-  public static NewSession request(byte[] body, String self) throws JsonDecodeException {
+  /// @param self the agent's node
+  /// @param byDefault applies if the body names no node
+  public static SessionOperations.Create request(byte[] body, String self, NodeChoice byDefault)
+      throws JsonDecodeException {
     NewSession defaults = NewSession.of(self);
-    return body.length == 0
-        ? defaults
-        : REQUEST.readOver(defaults, JsonObject.of(JsonReader.read(body)));
+    if (body.length == 0) {
+      return new SessionOperations.Create(defaults, byDefault);
+    }
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
+    NewSession session = REQUEST.readOver(defaults, fields);
+    boolean isDefault = fields.text("Node").isEmpty() && session.node().equals(self);
+    return new SessionOperations.Create(session, isDefault ? byDefault : NodeChoice.GIVEN);
   }
 
   /// Consul's rule for the node's checks: `NodeChecks`, if present; an empty list if the deprecated

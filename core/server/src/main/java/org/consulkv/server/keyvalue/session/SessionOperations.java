@@ -26,10 +26,20 @@ public final class SessionOperations {
   private SessionOperations() {}
 
   /// Creates a session. Its TTL starts when the command has been applied.
-  public record Create(NewSession session) implements Action<SessionId> {
+  public record Create(NewSession session, NodeChoice choice) implements Action<SessionId> {
+    public Create(NewSession session) {
+      this(session, NodeChoice.GIVEN);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return choice.dependsOnNewerState(session, context.snapshot());
+    }
+
     @Override
     public Permission permission(Context context) {
-      return Permission.of(Resource.SESSION, Access.WRITE, session.node());
+      return Permission.of(
+          Resource.SESSION, Access.WRITE, choice.node(session, context.snapshot()));
     }
 
     @Override
@@ -40,11 +50,12 @@ public final class SessionOperations {
     @Override
     public CompletableFuture<SessionId> run(Context context) {
       AuditTrail audit = context.caller().audit();
+      NewSession placed = choice.place(session, context.snapshot());
       return context
           .capability(Sessions.class)
-          .create(session, context.caller().id())
+          .create(placed, context.caller().id())
           .thenApply(id -> {
-            audit.concerns(() -> List.of("node:" + session.node(), "session:" + id.text()));
+            audit.concerns(() -> List.of("node:" + placed.node(), "session:" + id.text()));
             return id;
           });
     }

@@ -39,6 +39,15 @@ final class SessionValidator {
     return session.ttl().isEmpty() ? Duration.ZERO : GoDuration.parse(session.ttl());
   }
 
+  /// Whether the request has a TTL other than zero, or a malformed one that [#check] refuses.
+  static boolean hasTtl(NewSession request) {
+    try {
+      return !request.ttl().isEmpty() && !GoDuration.parse(request.ttl()).isZero();
+    } catch (IllegalArgumentException malformed) {
+      return true;
+    }
+  }
+
   private static void checkTtl(String text, Duration minTtl) {
     if (text.isEmpty()) {
       return;

@@ -9,6 +9,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.discovery.agentless.VirtualNode;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -16,6 +17,7 @@ import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.server.engine.settings.ServerObserver.Operation;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
@@ -34,6 +36,7 @@ public final class Sessions {
   private final CommandProposer writes;
   private final ServerObserver observer;
   private final Supplier<Snapshot> snapshots;
+  private final VirtualNode virtualNode;
   private final RandomSource randomSource;
   private final Duration minTtl;
   private final SessionTimers timers;
@@ -47,6 +50,7 @@ public final class Sessions {
   public Sessions(
       CommandProposer writes,
       Supplier<Snapshot> snapshots,
+      VirtualNode virtualNode,
       Timers timers,
       RandomSource randomSource,
       Duration minTtl,
@@ -55,6 +59,7 @@ public final class Sessions {
     this.observer = observer;
     this.snapshots = snapshots;
     this.randomSource = randomSource;
+    this.virtualNode = virtualNode;
     this.minTtl = minTtl;
     sweep = PeriodicTask.every("session_sweep", timers, SWEEP_INTERVAL, this::sweep);
     this.timers = new SessionTimers(timers, this::expire);
@@ -70,6 +75,13 @@ public final class Sessions {
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
+    // A session with checks can only follow the registration that has created the node.
+    return AgentlessNode.hasName(session.node()) && session.dependencies().isEmpty()
+        ? virtualNode.create(caller).thenCompose(_ -> propose(session, caller))
+        : propose(session, caller);
+  }
+
+  private CompletableFuture<SessionId> propose(Session session, CallerId caller) {
     return writes
         .propose(new SessionCommand.Create(session), caller)
         .thenApply(outcome -> {

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.server.discovery.checks.Assignment;
+import org.consulkv.server.discovery.checks.AssignmentPage;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Access;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.kv.Binding.OwnCheck;
@@ -21,6 +22,8 @@ class ServerProbesTest {
     List<ServerProbes.Term> terms = new ArrayList<>();
     var probes =
         new ServerProbes(
+            List.of(KeyChecks.SOURCE),
+            () -> 1 << 20,
             keys.node.server.writes(),
             keys.node.server.reads(),
             keys.node.store::snapshot,

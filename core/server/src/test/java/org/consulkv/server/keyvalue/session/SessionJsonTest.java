@@ -52,6 +52,6 @@ class SessionJsonTest {
   }
 
   private static NewSession read(String body) throws JsonDecodeException {
-    return SessionJson.request(body.getBytes(UTF_8), "n1");
+    return SessionJson.request(body.getBytes(UTF_8), "n1", NodeChoice.AGENT).session();
   }
 }

@@ -7,12 +7,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
@@ -23,7 +21,6 @@ import org.consulkv.server.discovery.removal.RemovalBrake;
 import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
-import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -35,23 +32,22 @@ import org.consulkv.state.health.KeyHealthReader;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
-import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's work on keys with health: makes TTL checks critical, and deletes keys that have
-/// been critical for their `DeleteAfter`. Both are measured with the monotonic clock, and start
-/// again on a new leader. [Removals] and [AgentAbsences] can delay a deletion.
+/// Deletes keys that have been critical for their `DeleteAfter`. That is measured with the leader's
+/// monotonic clock, and starts again on a new leader. [Removals] and [AgentAbsences] can delay a
+/// deletion.
 ///
 /// A round visits the keys that have such a time, and no others. It runs after a change of health
 /// and at the next deadline, and never while there are no such keys.
 ///
-/// Threading: [#start] and [#stop] are called one at a time; [#heartbeat] by any thread.
-public final class KeyCheckMaintenance {
-  private static final Logger LOG = LoggerFactory.getLogger(KeyCheckMaintenance.class);
+/// Threading: [#start] and [#stop] are called one at a time.
+public final class CriticalKeyReaper {
+  private static final Logger LOG = LoggerFactory.getLogger(CriticalKeyReaper.class);
 
   private static final String TASK = "key_check_maintenance";
 
@@ -83,7 +79,7 @@ public final class KeyCheckMaintenance {
   private final KeyHealthLog healthLog;
   private volatile @Nullable Term term;
 
-  public KeyCheckMaintenance(
+  public CriticalKeyReaper(
       CommandProposer writes,
       Removals removals,
       Supplier<Snapshot> state,
@@ -117,30 +113,6 @@ public final class KeyCheckMaintenance {
     }
   }
 
-  /// As [HeartbeatTimers#heartbeat]. Between two leaders no deadline is kept, because the next one
-  /// grants a full TTL.
-  CompletableFuture<?> heartbeat(
-      BoundKey bound, CheckResult result, Duration age, Context context) {
-    return Objects.requireNonNullElseGet(term, Term::new)
-        .heartbeats
-        .heartbeat(bound, result, age, context);
-  }
-
-  /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It
-  /// visits all timed keys on the calling thread.
-  public CompletableFuture<?> expireChecks() {
-    Term current = term;
-    if (current == null) {
-      return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
-    }
-    return CompletableFuture.allOf(
-        state.get().everything(BindingTables.TIMED, WatchSet.NONE).toList().stream()
-            .filter(BoundKey::hasTtlCheck)
-            .gather(Gatherers.windowFixed(STEP_KEYS))
-            .map(keys -> current.heartbeats.expire(keys, _ -> {}))
-            .toArray(CompletableFuture[]::new));
-  }
-
   /// @param sinceNanos the time from which it counts
   /// @param left the time until it deletes its key
   private record TimedFailure(KeyFailure failure, long sinceNanos, Duration left) {}
@@ -149,8 +121,6 @@ public final class KeyCheckMaintenance {
   ///
   /// Threading: one step of one round runs at a time, on any thread.
   private final class Term {
-    private final HeartbeatTimers heartbeats = new HeartbeatTimers(writes, state, clock, observer);
-
     private final AgentAbsences absences = new AgentAbsences(removals.grace(), clock);
 
     /// The time from which each of the failures that the last round found counts.
@@ -170,19 +140,18 @@ public final class KeyCheckMaintenance {
     }
   }
 
-  /// One visit of all timed keys in a snapshot.
+  /// One visit of all keys with `DeleteAfter` in a snapshot.
   ///
   /// Threading: as [Term].
   private final class Round {
     private final Term term;
     private final Snapshot snapshot = state.get();
     private final WatchSet watches = new WatchSet();
-    private TreeScan<BoundKey> rows = snapshot.everything(BindingTables.TIMED, watches);
+    private TreeScan<BoundKey> rows = snapshot.everything(BindingTables.DELETE_AFTER, watches);
     private final KeyHealthReader reader = KeyHealthReader.of(snapshot, WatchSet.NONE);
     private final Map<KeyFailure, Long> firstSeenNanos = new HashMap<>();
     private OptionalLong dueNanos = OptionalLong.empty();
     private int keys;
-    private boolean deletes;
     private boolean failed;
 
     Round(Term term) {
@@ -200,13 +169,11 @@ public final class KeyCheckMaintenance {
       List<BoundKey> batch = nextKeys();
       if (batch.isEmpty()) {
         removals.brake().update(RemovalBrake.Kind.KEYS, counts.groups());
-        rows = snapshot.everything(BindingTables.TIMED, WatchSet.NONE);
+        rows = snapshot.everything(BindingTables.DELETE_AFTER, WatchSet.NONE);
         return step(turn);
       }
       for (BoundKey bound : batch) {
-        if (!bound.binding().deleteAfter().isZero()) {
-          counts.add(bound.key(), !KeyFailure.of(snapshot, bound, reader.health(bound)).isEmpty());
-        }
+        counts.add(bound.key(), !KeyFailure.of(snapshot, bound, reader.health(bound)).isEmpty());
       }
       term.next = next -> count(next, counts);
       return CompletableFuture.completedFuture(Duration.ZERO);
@@ -218,9 +185,7 @@ public final class KeyCheckMaintenance {
         return end(turn);
       }
       keys += batch.size();
-      List<BoundKey> withTtl = batch.stream().filter(BoundKey::hasTtlCheck).toList();
-      return CompletableFuture.allOf(
-              term.heartbeats.expire(withTtl, this::dueAt), deleteFailed(batch))
+      return deleteFailed(batch)
           .handle((_, failure) -> {
             if (failure != null && turn.isCurrent()) {
               failed(failure);
@@ -247,10 +212,7 @@ public final class KeyCheckMaintenance {
     private CompletableFuture<?> deleteFailed(List<BoundKey> batch) {
       List<KeyFailure> due = new ArrayList<>();
       for (BoundKey bound : batch) {
-        if (!bound.binding().deleteAfter().isZero()) {
-          deletes = true;
-          dueFailure(bound).filter(_ -> !isBraked(bound)).ifPresent(due::add);
-        }
+        dueFailure(bound).filter(_ -> !isBraked(bound)).ifPresent(due::add);
       }
       return due.isEmpty()
           ? CompletableFuture.completedFuture(null)
@@ -332,7 +294,7 @@ public final class KeyCheckMaintenance {
       if (!failed && !term.failing) {
         LOG.atWarn()
             .addKeyValue("error", LogErrors.translate(failure).getMessage())
-            .log("failed to expire key health checks or to delete critical keys, will retry");
+            .log("failed to delete critical keys, will retry");
       }
       failed = true;
       dueAt(clock.nanos());
@@ -341,16 +303,13 @@ public final class KeyCheckMaintenance {
     private CompletableFuture<Duration> end(PeriodicTask.Round turn) {
       term.firstSeenNanos = firstSeenNanos;
       term.failing = failed;
-      term.heartbeats.removeUnused();
       if (keys == 0) {
         return await(turn);
       }
       var _ = snapshot.everything(BindingTables.STATUS_ID, watches);
-      if (deletes) {
-        var _ = snapshot.everything(BindingTables.OUTPUT_ID, watches);
-        var _ = snapshot.everything(CatalogTables.CHECK_ID, watches);
-        var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
-      }
+      var _ = snapshot.everything(BindingTables.OUTPUT_ID, watches);
+      var _ = snapshot.everything(CatalogTables.CHECK_ID, watches);
+      var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
       Duration pause = Collections.max(List.of(MIN_PAUSE, Durations.multiply(PAUSE_PER_KEY, keys)));
       term.next = this::await;
       return CompletableFuture.completedFuture(pause);

@@ -1,4 +1,4 @@
-package org.consulkv.http.keyvalue.kv;
+package org.consulkv.http.stream;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -8,9 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.stream.Presences;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.loop.Backoff;
@@ -19,28 +17,31 @@ import org.consulkv.ports.loop.WatchLoop;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.QueryOptions;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations.Heartbeat;
-import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations.TtlCheckId;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Read;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.catalog.Check;
-import org.consulkv.state.kv.Key;
 
-/// The presence requests for keys. A key can be deleted and created again through any agent, so a
-/// request is tied to the id that the servers have given its TTL check. Its heartbeat and its loss
-/// name that id, and the leader ignores them for another check. A blocking query on the id ends the
-/// request, so that a client that still runs can open one for the successor.
+/// The presence requests for checks whose TTL the leader keeps: those of keys and of agentless
+/// instances. Such a check can be removed and created again through any agent, so a request is tied
+/// to the id that the servers have given it. Its heartbeat and its loss name that id, and the
+/// leader ignores them for another check. A blocking query on the id ends the request, so that a
+/// client that still runs can open one for the successor.
+///
+/// A client may reconnect through another agent before this one reports its loss. So each request
+/// has a random id too, and the leader ignores the loss of any but the latest.
 ///
 /// A loss that an outage has kept from the leader is repeated, because a new leader would even
 /// restart the TTL. The client may have reconnected meanwhile, to any agent. So each repetition
 /// names its age, and the leader ignores it if it has received a heartbeat since the loss.
 ///
-/// Servers of release 2.0 report no id. A request then applies to whichever check the key has, and
-/// its loss is not repeated.
+/// Servers of release 2.0 report no id for a key. A request then applies to whichever check the key
+/// has, and its loss is not repeated.
 ///
 /// Threading: thread-safe.
-final class KeyPresences {
+public final class LeaderPresences {
   private static final Duration MAX_WAIT = Duration.ofMinutes(5);
   private static final Duration REPEAT_PAUSE = Duration.ofSeconds(2);
   private static final Duration MAX_LOSS_AGE = Duration.ofHours(1);
@@ -52,44 +53,58 @@ final class KeyPresences {
   private final Backoff backoff = Backoff.slow(random);
   private final Cluster cluster;
 
-  /// @param datacenter empty for this one
-  private record KeyInDatacenter(Key key, String datacenter) {
+  /// The operations for one check. Equal objects stand for the same check, and their text is
+  /// logged.
+  public interface Target {
+    /// Reads the id of its current registration; empty if there is none.
+    Read<String> id();
+
+    /// @param id the one that the check must have; empty for any
+    Action<Void> heartbeat(String id, Beat beat);
+  }
+
+  /// The leader authorizes a request only in its step. So that of an unauthorized client must not
+  /// delay the steps of other tokens.
+  private record Subject(Target target, String datacenter, String token) {
     @Override
     public String toString() {
-      return "key:" + key;
+      return target.toString();
     }
   }
 
-  KeyPresences(Cluster cluster) {
+  public LeaderPresences(Cluster cluster) {
     this.cluster = cluster;
   }
 
   /// As [Presences#open].
-  void open(ApiRequest request, Heartbeat heartbeat) {
-    heartbeat.validate();
-    String datacenter =
-        request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
+  ///
+  /// @param datacenter empty for this one
+  public void open(ApiRequest request, Target target, String datacenter, Beat beat) {
+    target.heartbeat("", beat).validate();
     CallOptions options = CallOptions.of(request.effectiveToken()).in(datacenter);
-    Key key = heartbeat.key();
-    presences.open(request, new KeyInDatacenter(key, datacenter), () -> send(heartbeat, options));
+    Beat opening = beat.opening(random.uuid().toString());
+    presences.open(
+        request,
+        new Subject(target, datacenter, options.token()),
+        () -> send(target, opening, options));
   }
 
   /// Only the heartbeat waits for a server. If the id could not be read before it, the cause was
   /// either an outage that has ended, or servers that will not report one.
-  private CompletableFuture<Presences.Registration> send(Heartbeat heartbeat, CallOptions options) {
-    Key key = heartbeat.key();
-    return readId(key, options)
+  private CompletableFuture<Presences.Registration> send(
+      Target target, Beat beat, CallOptions options) {
+    return readId(target, options)
         .thenCompose(id ->
             cluster
-                .execute(heartbeat.onlyFor(id), options)
-                .thenCompose(_ -> id.isEmpty() ? readId(key, options) : completedFuture(id)))
-        .thenApply(id -> new TtlCheck(key, id, options));
+                .execute(target.heartbeat(id, beat), options)
+                .thenCompose(_ -> id.isEmpty() ? readId(target, options) : completedFuture(id)))
+        .thenApply(id -> new TtlCheck(target, id, beat.request(), options));
   }
 
   /// Returns an empty id if no server answers.
-  private CompletableFuture<String> readId(Key key, CallOptions options) {
+  private CompletableFuture<String> readId(Target target, CallOptions options) {
     return cluster
-        .read(new TtlCheckId(key), options.withoutHolding())
+        .read(target.id(), options.withoutHolding())
         .thenApply(Indexed::value)
         .exceptionallyCompose(
             failure -> RpcErrors.isOutage(failure) ? completedFuture("") : failedFuture(failure));
@@ -107,12 +122,14 @@ final class KeyPresences {
   }
 
   private final class TtlCheck implements Presences.Registration {
-    private final Key key;
+    private final Target target;
     private final String id;
+    private final String request;
     private final CallOptions options;
 
-    TtlCheck(Key key, String id, CallOptions options) {
-      this.key = key;
+    TtlCheck(Target target, String id, String request, CallOptions options) {
+      this.target = target;
+      this.request = request;
       this.id = id;
       this.options = options;
     }
@@ -123,31 +140,40 @@ final class KeyPresences {
     }
 
     @Override
-    public CompletableFuture<?> reportLoss() {
-      return sendLoss(cluster.router().nanos(), Duration.ZERO, options);
+    public String request() {
+      return request;
     }
 
-    /// Completes after one attempt, so that repetitions do not delay the next request for the key.
-    private CompletableFuture<Void> sendLoss(long lostNanos, Duration age, CallOptions attempt) {
+    @Override
+    public CompletableFuture<?> reportLoss(String latestRequest) {
+      return sendLoss(latestRequest, cluster.router().nanos(), Duration.ZERO, options);
+    }
+
+    /// Completes after one attempt, so that repetitions do not delay the next request for the
+    /// check.
+    private CompletableFuture<Void> sendLoss(
+        String lost, long lostNanos, Duration age, CallOptions attempt) {
       return cluster
-          .execute(new Heartbeat(key, Check.CRITICAL, PresenceOutput.LOST, id, age), attempt)
+          .execute(target.heartbeat(id, Beat.loss(lost, age)), attempt)
           .exceptionallyCompose(failure -> {
             if (id.isEmpty() || !isTemporary(failure) || age.compareTo(MAX_LOSS_AGE) > 0) {
               return unlessRemoved(failure);
             }
-            cluster.router().timers().after(random.around(REPEAT_PAUSE), () -> repeat(lostNanos));
+            cluster
+                .router()
+                .timers()
+                .after(random.around(REPEAT_PAUSE), () -> repeat(lost, lostNanos));
             return completedFuture(null);
           });
     }
 
-    private void repeat(long lostNanos) {
+    private void repeat(String lost, long lostNanos) {
       Duration age = Duration.ofNanos(cluster.router().nanos() - lostNanos);
       AsyncErrors.whenDone(
-          AsyncErrors.attempt(() -> sendLoss(lostNanos, age, options.withoutHolding())),
+          AsyncErrors.attempt(() -> sendLoss(lost, lostNanos, age, options.withoutHolding())),
           (_, failure) -> {
             if (failure != null) {
-              Presences.warnOfUnreportedLoss(
-                  new KeyInDatacenter(key, options.datacenter()), AsyncErrors.cause(failure));
+              Presences.warnOfUnreportedLoss(target, AsyncErrors.cause(failure));
             }
           });
     }
@@ -159,7 +185,7 @@ final class KeyPresences {
       }
       PeriodicTask task =
           WatchLoop.of(
-              "key_presence_watch",
+              "presence_watch",
               cluster.router().timers(),
               backoff,
               this::awaitId,
@@ -176,7 +202,7 @@ final class KeyPresences {
 
     /// The wait needs no leader. Another id is confirmed with one, because a server may lag.
     private CompletableFuture<Indexed<String>> awaitId(long index) {
-      var read = new TtlCheckId(key);
+      Read<String> read = target.id();
       QueryOptions waiting = QueryOptions.STALE.blocking(index, MAX_WAIT);
       CompletableFuture<Indexed<String>> stale =
           cluster.read(

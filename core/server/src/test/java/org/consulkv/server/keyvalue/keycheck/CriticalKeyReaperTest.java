@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.LogException;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.health.KeyFailure;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class KeyCheckMaintenanceTest {
+class CriticalKeyReaperTest {
   private static final Duration TTL = ofSeconds(10);
   private static final Duration DELETE_AFTER = ofSeconds(30);
   private static final Duration SLACK = Duration.ofMillis(250);
@@ -87,8 +87,7 @@ class KeyCheckMaintenanceTest {
   }
 
   private void reportLoss(Duration age) {
-    node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), CRITICAL, PresenceOutput.LOST, "", age))
-        .join();
+    node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), "", Beat.loss("", age))).join();
   }
 
   @Test

@@ -1,0 +1,50 @@
+package org.consulkv.registry.agentless;
+
+import java.util.List;
+import org.consulkv.routing.router.RemoteOperation;
+import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+
+/// Declares the operations that an agent sends for agentless instances.
+public final class RemoteRegistry {
+  /// A registration can be larger than its JSON, because checks repeat the id of their instance.
+  private static final int MAX_REGISTRATION_BYTES = 2 << 20;
+
+  /// Three bytes for each UTF-16 unit of the longest output or list of ids, and a margin.
+  private static final int MAX_REQUEST_BYTES = 256 << 10;
+
+  private RemoteRegistry() {}
+
+  /// All writes may be repeated after a lost answer, so that a failover fails none of them.
+  public static List<RemoteOperation<?, ?>> operations() {
+    return List.of(
+        RemoteOperation.action(AgentlessCalls.REGISTER)
+            .accepting(MAX_REGISTRATION_BYTES, Permission.any(Resource.SERVICE, Access.WRITE))
+            .auditedAs(_ -> "register")
+            .with(Trait.IDEMPOTENT)
+            .shortResult(),
+        RemoteOperation.action(AgentlessCalls.DEREGISTER)
+            .accepting(MAX_REQUEST_BYTES)
+            .auditedAs(_ -> "deregister")
+            .with(Trait.IDEMPOTENT)
+            .shortResult(),
+        RemoteOperation.action(AgentlessCalls.MAINTAIN)
+            .accepting(MAX_REQUEST_BYTES)
+            .with(Trait.IDEMPOTENT)
+            .shortResult(),
+        RemoteOperation.action(AgentlessCalls.HEARTBEAT)
+            .accepting(MAX_REQUEST_BYTES)
+            .with(Trait.IDEMPOTENT)
+            .shortResult(),
+        RemoteOperation.read(AgentlessCalls.TTL_REGISTRATION)
+            .accepting(MAX_REQUEST_BYTES)
+            .shortResult(),
+        RemoteOperation.read(AgentlessCalls.INSTANCES).accepting(MAX_REQUEST_BYTES),
+        RemoteOperation.read(AgentlessCalls.EXISTING)
+            .accepting(MAX_REQUEST_BYTES)
+            .internal()
+            .with(Trait.TRUSTS_SERVERS));
+  }
+}

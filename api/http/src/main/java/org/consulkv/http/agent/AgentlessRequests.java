@@ -1,0 +1,206 @@
+package org.consulkv.http.agent;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.checks.CheckSettings;
+import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.config.definition.AgentlessDefinitions;
+import org.consulkv.config.definition.ServiceDefinition;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.stream.LeaderPresences;
+import org.consulkv.http.stream.Presences;
+import org.consulkv.ports.PresenceOutput;
+import org.consulkv.registry.local.LocalPermissions;
+import org.consulkv.registry.local.LocalState;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.runtime.Agent;
+import org.consulkv.server.discovery.agentless.AgentlessOperations;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
+import org.consulkv.server.discovery.agentless.AgentlessRegistration;
+import org.consulkv.server.discovery.catalog.Maintenance;
+import org.consulkv.server.discovery.checks.Beat;
+import org.consulkv.server.discovery.checks.ResultValidator;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.jspecify.annotations.Nullable;
+
+/// Answers the requests of the registration routes that concern agentless instances. Each becomes
+/// an operation with the client's token, which the servers authorize.
+///
+/// Threading: thread-safe.
+public final class AgentlessRequests {
+  /// Leaves room for the note that an output was cut.
+  private static final int MAX_OUTPUT_BYTES = ResultValidator.MAX_OUTPUT_LENGTH - 128;
+
+  private final Agent agent;
+  private final Cluster cluster;
+  private final LocalChanges changes;
+  private final LeaderPresences presences;
+
+  public AgentlessRequests(Agent agent, LocalChanges changes) {
+    this.agent = agent;
+    this.changes = changes;
+    cluster = agent.cluster();
+    presences = new LeaderPresences(cluster);
+  }
+
+  /// A local service with the same id is replaced, as by any registration with this agent.
+  void register(ApiRequest request, ServiceDefinition definition, boolean replacesChecks) {
+    AgentlessRegistration registration =
+        AgentlessDefinitions.of(definition, callerAddress(request), replacesChecks);
+    String id = definition.service().id();
+    requireNoLocalConflict(id, definition.checks());
+    Supplier<Permission> toReplace =
+        () -> new LocalPermissions(agent.local()).toDeregisterService(id);
+    request.caller().require(toReplace.get());
+    execute(
+        request,
+        registration,
+        () -> {
+          if (agent.local().service(id).isPresent()) {
+            changes.apply(
+                request,
+                toReplace,
+                () -> agent.registrations().deregisterService(id, request.token()));
+          } else {
+            request.ok();
+          }
+        });
+  }
+
+  void register(ApiRequest request, CheckDefinition definition) {
+    AgentlessRegistration registration = AgentlessDefinitions.of(definition);
+    requireNoLocalConflict("", List.of(definition));
+    execute(request, registration, request::ok);
+  }
+
+  /// Requests for an id that stays in the local state would not reach the agentless instance.
+  ///
+  /// @param replaced the id of the local service that the registration removes; empty for none
+  private void requireNoLocalConflict(String replaced, List<CheckDefinition> checks) {
+    LocalState local = agent.local();
+    if (local.service(replaced).filter(it -> it.origin() == Origin.LOCAL).isPresent()) {
+      throw conflict(
+          "a configuration file of this agent defines the service ID " + Quoting.go(replaced));
+    }
+    for (CheckDefinition check : checks) {
+      if (local
+          .check(check.id())
+          .filter(it -> replaced.isEmpty() || !FoldedName.same(it.serviceId(), replaced))
+          .isPresent()) {
+        throw conflict("this agent has a local check with the ID " + Quoting.go(check.id()));
+      }
+    }
+  }
+
+  private static ApiException conflict(String reason) {
+    return ApiRequest.badRequest(
+        "Invalid agentless registration: " + reason + "; choose another ID");
+  }
+
+  /// A client on this machine is reached at the agent's address.
+  private String callerAddress(ApiRequest request) {
+    String own = agent.local().node().address();
+    String client = request.clientIp().replaceFirst("%.*", "");
+    boolean isHere = client.isEmpty() || (isLoopback(client) && !isLoopback(own));
+    return isHere ? own : client;
+  }
+
+  private static boolean isLoopback(String address) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address);
+    return literal != null && literal.isLoopbackAddress();
+  }
+
+  /// Removes an instance if `serviceId` is given, otherwise a check.
+  void deregister(ApiRequest request, String serviceId, String checkId) {
+    execute(request, new AgentlessOperations.Deregister(serviceId, checkId), request::ok);
+  }
+
+  void maintain(ApiRequest request, String id, boolean enable, String reason) {
+    execute(request, new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason), request::ok);
+  }
+
+  void heartbeat(ApiRequest request, String id, CheckStatus status, String output) {
+    Beat beat = Beat.of(status.text(), storable(output));
+    if (Presences.isRequestedBy(request)) {
+      request.markAgentless();
+      presences.open(request, new CheckTarget(id), "", beat);
+    } else {
+      execute(request, new AgentlessOperations.Heartbeat(id, "", beat), request::ok);
+    }
+  }
+
+  /// Applies this agent's settings for outputs.
+  private String storable(String output) {
+    if (PresenceOutput.matches(output)) {
+      return output;
+    }
+    CheckSettings settings = agent.config().checks().settings();
+    return settings.discardOutput()
+        ? ""
+        : Quoting.head(output, Math.min(settings.outputMaxSize(), MAX_OUTPUT_BYTES));
+  }
+
+  private record CheckTarget(String checkId) implements LeaderPresences.Target {
+    @Override
+    public Read<String> id() {
+      return new AgentlessOperations.TtlRegistration(checkId);
+    }
+
+    @Override
+    public Action<Void> heartbeat(String registration, Beat beat) {
+      return new AgentlessOperations.Heartbeat(checkId, registration, beat);
+    }
+
+    @Override
+    public String toString() {
+      return checkId;
+    }
+  }
+
+  /// Passes the instances that the caller may read to `then`, on the event loop.
+  void read(ApiRequest request, Instances read, Consumer<List<Instance>> then) {
+    request.follow(
+        explained(read(request, read, QueryOptions.DEFAULT)), found -> then.accept(found.value()));
+  }
+
+  /// Cancelling ends a blocking query.
+  CompletableFuture<Indexed<List<Instance>>> read(
+      ApiRequest request, Instances read, QueryOptions options) {
+    request.markAgentless();
+    return cluster.read(read, CallOptions.of(request.effectiveToken(), options));
+  }
+
+  private void execute(ApiRequest request, Action<Void> action, Runnable then) {
+    request.markAgentless();
+    action.validate();
+    request.follow(explained(cluster.execute(action, request.effectiveToken())), _ -> then.run());
+  }
+
+  private static <T extends @Nullable Object> CompletableFuture<T> explained(
+      CompletableFuture<T> call) {
+    return call.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(
+            RpcErrors.isMissingMethod(failure)
+                ? ApiException.refused(
+                    "no server offers agentless registration: they are starting, or run a release"
+                        + " before 2.1 and need an upgrade")
+                : failure));
+  }
+}

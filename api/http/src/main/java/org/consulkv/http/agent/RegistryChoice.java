@@ -1,0 +1,108 @@
+package org.consulkv.http.agent;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.server.cluster.upgrade.CurrentVersion;
+import org.consulkv.state.StateVersion;
+
+/// Decides for each request of the registration routes whether it concerns this agent's local state
+/// or the agentless instances in the replicated state.
+///
+/// | `?agentless` | the setting | the request concerns |
+/// | --- | --- | --- |
+/// | given | any | what the parameter says |
+/// | missing | off, or the state version is too old | the local state |
+/// | missing | on | the local state if that has the ID, otherwise agentless instances |
+///
+/// An outage never makes a request local: behind a load balancer, that would be a random agent.
+///
+/// Threading: thread-safe.
+public final class RegistryChoice {
+  /// Follows the error for an ID that the local state does not have.
+  static final String HINT =
+      ". Behind a load balancer, set agentless { enabled = true } on all its agents; for an"
+          + " instance that was registered with ?agentless, add that parameter";
+
+  private final Cluster cluster;
+  private final boolean enabled;
+
+  /// Whether the setting has taken effect, which is final.
+  private volatile boolean inEffect;
+
+  /// @param enabled `agentless.enabled`
+  public RegistryChoice(Cluster cluster, boolean enabled) {
+    this.cluster = cluster;
+    this.enabled = enabled;
+  }
+
+  /// Adds the parameter and the header to the description of a route.
+  static void declare(Route route) {
+    route.takes(Parameter.AGENTLESS).documentsHeader("X-Consul-Agentless");
+  }
+
+  /// The entries of a list. Local ones hide agentless ones with the same id, as for other requests,
+  /// unless the parameter has excluded them.
+  static <T> List<T> merged(
+      ApiRequest request, List<T> local, Stream<T> agentless, Function<T, String> id) {
+    if (isExplicit(request)) {
+      return agentless.toList();
+    }
+    Set<FoldedName> hidden = local.stream().map(id).map(FoldedName::of).collect(Collectors.toSet());
+    return Stream.concat(
+            local.stream(), agentless.filter(it -> !hidden.contains(FoldedName.of(id.apply(it)))))
+        .toList();
+  }
+
+  /// Whether the parameter asks for agentless instances only.
+  private static boolean isExplicit(ApiRequest request) {
+    return request.query().isOn(Parameter.AGENTLESS);
+  }
+
+  /// Runs one of the steps, possibly later on the event loop of the request.
+  ///
+  /// @param isLocal whether the local state has the ID that the request names
+  void choose(ApiRequest request, BooleanSupplier isLocal, Runnable local, Runnable agentless) {
+    if (request.query().has(Parameter.AGENTLESS)) {
+      (isExplicit(request) ? agentless : local).run();
+    } else if (!enabled || isLocal.getAsBoolean()) {
+      local.run();
+    } else if (inEffect) {
+      agentless.run();
+    } else {
+      request.follow(isSupported(), supported -> (supported ? agentless : local).run());
+    }
+  }
+
+  /// The first call does not wait, because servers of release 2.0 look like an outage.
+  private CompletableFuture<Boolean> isSupported() {
+    CallOptions options = CallOptions.of("");
+    return isSupported(options.withoutHolding())
+        .exceptionallyCompose(failure ->
+            RpcErrors.isMissingMethod(failure)
+                ? CompletableFuture.completedFuture(false)
+                : isSupported(options));
+  }
+
+  private CompletableFuture<Boolean> isSupported(CallOptions options) {
+    return cluster
+        .read(new CurrentVersion(), options)
+        .thenApply(version -> {
+          if (version.value() >= StateVersion.AGENTLESS) {
+            inEffect = true;
+          }
+          return inEffect;
+        });
+  }
+}

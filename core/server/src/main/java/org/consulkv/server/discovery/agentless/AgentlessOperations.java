@@ -1,0 +1,280 @@
+package org.consulkv.server.discovery.agentless;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.discovery.checks.Beat;
+import org.consulkv.server.discovery.checks.TtlMonitor;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Index;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateView;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
+
+/// The operations on agentless instances that exist. Like an agent's own services, they need no
+/// permission for their node. [AgentlessRegistration] adds one.
+public final class AgentlessOperations {
+  private AgentlessOperations() {}
+
+  /// An agentless instance with its checks.
+  public record Instance(Service service, List<Check> checks) {
+    public Instance {
+      checks = List.copyOf(checks);
+    }
+  }
+
+  /// The instance with an id, those of a service, or all if both are empty.
+  public record Instances(String id, String name) implements Read<List<Instance>> {
+    public static final Instances ALL = new Instances("", "");
+
+    private static final ResultFilter<List<Instance>> READABLE =
+        ResultFilter.byName(Resource.SERVICE, instance -> instance.service().name());
+
+    /// An id is denied and not omitted, because its client would take that for a lost registration.
+    @Override
+    public Permission permission(Context context) {
+      return service(context.snapshot(), id)
+          .map(service -> AgentPermissions.toReadService(service.name()).concealingName())
+          .orElse(Permission.NONE);
+    }
+
+    @Override
+    public ResultFilter<List<Instance>> filter() {
+      return READABLE;
+    }
+
+    @Override
+    public Indexed<List<Instance>> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return state.indexed(
+          state.lastIndex(CatalogTables.SERVICES),
+          services(state, context.watches()).map(service -> withChecks(state, service)).toList());
+    }
+
+    private Stream<Service> services(Snapshot state, WatchSet watches) {
+      if (!id.isEmpty()) {
+        return state.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id), watches).stream();
+      }
+      return name.isEmpty()
+          ? state
+              .prefix(CatalogTables.SERVICE_ID, Index.nameKey(AgentlessNode.NAME), watches)
+              .stream()
+          : state
+              .prefix(CatalogTables.SERVICE_NAME, Index.nameKey(name, AgentlessNode.NAME), watches)
+              .stream();
+    }
+
+    private static Instance withChecks(Snapshot state, Service service) {
+      return new Instance(
+          service,
+          state
+              .all(
+                  CatalogTables.CHECK_NODE_SERVICE,
+                  AgentlessNode.scoped(service.id()),
+                  WatchSet.NONE)
+              .toList());
+    }
+  }
+
+  /// The readable ones among the instances with these ids. An agent asks for those of which it has
+  /// a local copy.
+  public record Existing(List<String> ids) implements Read<List<Service>> {
+    public static final int MAX_IDS = 64;
+
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public ResultFilter<List<Service>> filter() {
+      return AgentPermissions.SERVICES;
+    }
+
+    @Override
+    public Indexed<List<Service>> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return state.indexed(
+          state.lastIndex(CatalogTables.SERVICES),
+          ids.stream()
+              .flatMap(id ->
+                  state
+                      .first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id), context.watches())
+                      .stream())
+              .toList());
+    }
+  }
+
+  /// Removes an instance with its checks if `serviceId` is given, otherwise one check. Fails with
+  /// the kind `NOT_FOUND` if it does not exist.
+  public record Deregister(String serviceId, String checkId) implements Action<Void> {
+    @Override
+    public Permission permission(Context context) {
+      return toWrite(owner(context));
+    }
+
+    private Optional<String> owner(Context context) {
+      return serviceId.isEmpty()
+          ? ownerOfCheck(context, checkId)
+          : service(context.snapshot(), serviceId).map(Service::name);
+    }
+
+    @Override
+    public List<String> resources() {
+      return List.of(serviceId.isEmpty() ? "check:" + checkId : "service:" + serviceId);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    /// The owner in the command stands for the permission.
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      String owner =
+          owner(context)
+              .orElseThrow(() ->
+                  serviceId.isEmpty() ? unknown("check", checkId) : unknown("service", serviceId));
+      return context
+          .propose(new CatalogCommand.Deregister(AgentlessNode.NAME, serviceId, checkId, owner))
+          .thenAccept(_ -> {});
+    }
+  }
+
+  /// The [registration][AgentlessCheck#registration] of a TTL check; empty if there is none. An
+  /// agent reads it for a presence request, so it has the permission and the priority of a
+  /// heartbeat.
+  public record TtlRegistration(String checkId) implements Read<String> {
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return toWrite(ownerOfCheck(context, checkId));
+    }
+
+    @Override
+    public ResultFilter<String> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<String> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return state
+          .first(AgentlessCheck.TTL, checkId, context.watches())
+          .map(row -> state.indexed(row.registeredIndex(), row.registration()))
+          .orElseGet(() -> state.indexed(state.lastIndex(AgentlessCheck.TABLE), ""));
+    }
+  }
+
+  /// Sets the status of a TTL check, and restarts its TTL. It runs on the leader.
+  ///
+  /// @param registration the [TtlRegistration] that the check must have; empty for any
+  public record Heartbeat(String checkId, String registration, Beat beat) implements Action<Void> {
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
+    public boolean isOneWrite() {
+      return false;
+    }
+
+    @Override
+    public void validate() {
+      beat.validate();
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return toWrite(ownerOfCheck(context, checkId));
+    }
+
+    @Override
+    public List<String> resources() {
+      return List.of("check:" + checkId);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      if (ownerOfCheck(context, checkId).isEmpty()) {
+        throw unknown("check", checkId);
+      }
+      Optional<AgentlessCheck> found =
+          context.snapshot().first(AgentlessCheck.TTL, checkId, WatchSet.NONE);
+      if (!registration.isEmpty()
+          && found.filter(row -> row.registration().equals(registration)).isEmpty()) {
+        throw new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered or replaced");
+      }
+      AgentlessCheck row =
+          found.orElseThrow(() ->
+              ApiException.refused(
+                  "CheckID " + Quoting.go(checkId) + " does not have associated TTL"));
+      return context
+          .capability(TtlMonitor.class)
+          .heartbeat(AgentlessChecks.of(row), limitedBy(row), context);
+    }
+
+    private Beat limitedBy(AgentlessCheck row) {
+      int limit = row.definition().outputMaxSize();
+      return limit <= 0 || beat.isLoss()
+          ? beat
+          : new Beat(beat.status(), Quoting.head(beat.output(), limit), beat.request(), beat.age());
+    }
+  }
+
+  private static Optional<Service> service(StateView state, String id) {
+    return state.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id), WatchSet.NONE);
+  }
+
+  /// The name of the check's service.
+  private static Optional<String> ownerOfCheck(Context context, String id) {
+    return Optional.ofNullable(
+            Ownership.of(context.snapshot(), Ownership.Kind.CHECK, AgentlessNode.NAME, id).owner())
+        .filter(name -> !name.isEmpty());
+  }
+
+  /// As on an agent, anybody may learn that an id does not exist.
+  private static Permission toWrite(Optional<String> service) {
+    return service
+        .map(name -> Permission.of(Resource.SERVICE, Access.WRITE, name).concealingName())
+        .orElse(Permission.NONE);
+  }
+
+  /// Clients register again when they get status 404.
+  private static ApiException unknown(String kind, String id) {
+    return new ApiException(
+        ErrorKind.NOT_FOUND,
+        "Unknown " + kind + " ID " + Quoting.go(id) + ": no agentless " + kind + " has that ID");
+  }
+}

@@ -1,0 +1,194 @@
+package org.consulkv.server.discovery.agentless;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.discovery.catalog.CatalogResources;
+import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
+import org.consulkv.server.discovery.catalog.RegistrationValidator;
+import org.consulkv.server.discovery.checks.ResultValidator;
+import org.consulkv.server.discovery.checks.ServerProbes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.NameValidator;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessCheck.Definition;
+import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.AgentlessOutcome;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.radix.WatchSet;
+
+/// Registers an agentless instance with its checks, or one check of an existing instance. It raises
+/// the state version if necessary.
+///
+/// It needs `service:write`, also for an instance that it replaces. The leader would connect to the
+/// target of a probe, so that needs `node:write` on the virtual node too. No token is stored.
+///
+/// @param service empty to register only a check
+/// @param replacesChecks whether to remove the other checks of the instance
+public record AgentlessRegistration(
+    Optional<Service> service, List<Definition> checks, boolean replacesChecks)
+    implements Action<Void> {
+  /// The longest JSON of a definition.
+  public static final int MAX_DEFINITION_BYTES = 8192;
+
+  /// The longest TTL, interval or grace period.
+  public static final Duration MAX_DURATION = Duration.ofDays(3650);
+
+  private static final Permission TO_PROBE =
+      Permission.of(Resource.NODE, Access.WRITE, AgentlessNode.NAME)
+          .deniedWith(
+              Denial.PHRASE
+                  + ": the servers would probe this check, which needs node:write on "
+                  + AgentlessNode.NAME
+                  + "; a TTL check does not");
+
+  public AgentlessRegistration {
+    checks = List.copyOf(checks);
+  }
+
+  /// The id of the instance that it concerns.
+  private String serviceId() {
+    return service.map(Service::id).orElseGet(() -> checks.getFirst().serviceId());
+  }
+
+  /// An agent has validated more, but any holder of a token can send this operation.
+  @Override
+  public void validate() {
+    if (service.isEmpty()
+        ? checks.size() != 1
+        : checks.size() > AgentlessCommand.Register.MAX_CHECKS) {
+      throw invalid(
+          "an agentless instance may have at most "
+              + AgentlessCommand.Register.MAX_CHECKS
+              + " checks");
+    }
+    if (serviceId().isEmpty()
+        || service.filter(it -> it.name().isEmpty() || it.address().isEmpty()).isPresent()) {
+      throw invalid("an agentless instance needs an ID, a Name and an Address");
+    }
+    NameValidator.require(command("", 0));
+    service.ifPresent(RegistrationValidator::requireService);
+    checks.forEach(this::validate);
+  }
+
+  private void validate(Definition check) {
+    if (check.id().isEmpty()
+        || Check.isMaintenance(check.id())
+        || FoldedName.same(check.id(), Check.SERF_HEALTH)) {
+      throw invalid("CheckID " + Quoting.go(check.id()) + " is reserved");
+    }
+    OwnCheck own = check.own();
+    ResultValidator.requireStatus(own.initialStatus());
+    boolean wellFormed =
+        check.serviceId().equals(serviceId())
+            && own.isOfServers()
+            && own.definition().length() <= MAX_DEFINITION_BYTES
+            && !check.deregisterAfter().isNegative()
+            && Stream.of(own.ttl(), own.gracePeriod(), check.deregisterAfter())
+                .allMatch(time -> !time.isNegative() && time.compareTo(MAX_DURATION) <= 0);
+    if (!wellFormed) {
+      throw invalid("the check " + Quoting.go(check.id()) + " is malformed");
+    }
+  }
+
+  private static ApiException invalid(String reason) {
+    return new ApiException(ErrorKind.BAD_REQUEST, "Invalid agentless registration: " + reason);
+  }
+
+  /// Each attempt also checks the permission for the stored instance.
+  @Override
+  public Permission permission(Context context) {
+    return service
+        .map(it -> AgentPermissions.toWriteService(it.name()))
+        .orElseGet(() -> Permission.any(Resource.SERVICE, Access.WRITE))
+        .and(hasProbes() ? TO_PROBE : Permission.NONE);
+  }
+
+  private boolean hasProbes() {
+    return checks.stream().anyMatch(Definition::isProbed);
+  }
+
+  @Override
+  public List<String> resources() {
+    return Stream.concat(
+            service
+                .map(CatalogResources::of)
+                .orElseGet(() -> List.of("service:" + serviceId()))
+                .stream(),
+            checks.stream().map(check -> "check:" + check.id()))
+        .toList();
+  }
+
+  @Override
+  public boolean needsCurrentState(Context context) {
+    return service.isEmpty();
+  }
+
+  @Override
+  public CompletableFuture<Void> run(Context context) {
+    return CommandProposer.untilOwnersHold(() -> propose(context))
+        .thenAccept(AgentlessRegistration::requireDone);
+  }
+
+  private CompletableFuture<Outcome> propose(Context context) {
+    Snapshot state = context.store().snapshot();
+    Service written =
+        service
+            .or(() ->
+                state.first(
+                    CatalogTables.SERVICE_ID, AgentlessNode.scoped(serviceId()), WatchSet.NONE))
+            .orElseThrow(() ->
+                ApiException.refused("ServiceID " + Quoting.go(serviceId()) + " does not exist"));
+    var access = new CatalogWriteAccess(context.caller().authorizer(), state);
+    Permission needed = access.toWrite(AgentlessNode.NAME, written);
+    context.caller().require(service.isPresent() ? needed : needed.concealingName());
+    long probeLimit =
+        hasProbes() ? context.capability(ServerProbes.class).bytesFor(AgentlessChecks.SOURCE) : 0;
+    return context
+        .proposer()
+        .propose(
+            command(context.capability(VirtualNode.class).datacenter(), probeLimit),
+            context.caller().id(),
+            CommandProposer.NO_AUTHOR,
+            access.owners());
+  }
+
+  private AgentlessCommand command(String datacenter, long probeLimitBytes) {
+    return new AgentlessCommand.Register(
+        datacenter,
+        service.map(RegistrationValidator::withValidWeights),
+        checks,
+        replacesChecks,
+        probeLimitBytes);
+  }
+
+  static void requireDone(Outcome outcome) {
+    if (outcome instanceof Outcome.Failed(String reason)) {
+      throw invalid(reason);
+    }
+    if (outcome instanceof AgentlessOutcome.TooManyProbes) {
+      throw new ApiException(
+          ErrorKind.STORAGE,
+          "the leader has no memory for more probes, nothing was changed: use a TTL check,"
+              + " deregister instances, or give the servers a larger heap (-Xmx)");
+    }
+  }
+}

@@ -1,0 +1,262 @@
+package org.consulkv.server.discovery.checks;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.PresenceOutput;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.jspecify.annotations.Nullable;
+
+/// The deadlines of TTL checks during one leadership. A check gets its full TTL when it is first
+/// seen. Only results that change something are logged.
+///
+/// A heartbeat only moves its deadline, which takes constant time. Each deadline also has a place
+/// in a queue, at a time that is not after it. A visit at that time has one of these results:
+///
+/// - the check was removed or replaced: the deadline is dropped;
+/// - a heartbeat has moved the deadline: it gets a later place;
+/// - the TTL has passed: the expiry is proposed, and a further visit verifies that it was applied;
+/// - the check is critical in the state: the deadline is dropped, until the next heartbeat.
+///
+/// Threading: guarded by its own lock. Results are proposed under it, so that the log has a
+/// heartbeat and an expiry in the order in which they were decided.
+final class HeartbeatTimers {
+  private static final String EXPIRED = "TTL expired";
+  private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
+  /// The longest time between two visits, and so for which a removed check keeps its memory.
+  private static final long MAX_IDLE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Clock clock;
+  private final ServerObserver observer;
+
+  /// Times are relative to this reading of the clock, so that they can be compared.
+  private final long originNanos;
+
+  /// By [LeaderCheck#id].
+  private final Map<String, Deadline> deadlines = new HashMap<>();
+
+  private final NavigableSet<Deadline> queue =
+      new TreeSet<>(
+          Comparator.<Deadline>comparingLong(it -> it.visitNanos).thenComparing(it -> it.id));
+
+  /// Whether a heartbeat has queued a visit before all others.
+  private final AtomicBoolean hasEarlierVisit = new AtomicBoolean();
+
+  private static final class Deadline {
+    private final String id;
+    private LeaderCheck check;
+    private long dueNanos;
+    private long visitNanos;
+    private CompletableFuture<?> lastReport = DONE;
+
+    /// Negative until this leader has received a heartbeat.
+    private long heartbeatNanos = -1;
+
+    /// The latest presence request that this leader knows; empty if there is none.
+    private String request = "";
+
+    /// The result of `lastReport` while that is in progress; null for an expiry.
+    private @Nullable CheckResult proposed;
+
+    Deadline(LeaderCheck check, long dueNanos) {
+      id = check.id();
+      this.check = check;
+      this.dueNanos = dueNanos;
+    }
+
+    /// Whether something newer has arrived first. Behind a load balancer, a client reconnects
+    /// through another agent, and the loss of its old request can arrive after that.
+    boolean supersedes(Beat beat, long nowNanos) {
+      boolean replaced =
+          beat.isLoss()
+              && !beat.request().isEmpty()
+              && !request.isEmpty()
+              && !request.equals(beat.request());
+      return replaced
+          || (heartbeatNanos >= 0
+              && Duration.ofNanos(nowNanos - heartbeatNanos).compareTo(beat.age()) < 0);
+    }
+
+    /// Whether no earlier report can still change the state.
+    boolean isSettled() {
+      return lastReport.state() == Future.State.SUCCESS;
+    }
+  }
+
+  HeartbeatTimers(
+      CommandProposer writes, Supplier<Snapshot> state, Clock clock, ServerObserver observer) {
+    this.writes = writes;
+    this.state = state;
+    this.clock = clock;
+    this.observer = observer;
+    originNanos = clock.nanos();
+  }
+
+  private long nowNanos() {
+    return clock.nanos() - originNanos;
+  }
+
+  /// Starts the TTL of a check, unless it runs.
+  synchronized void track(LeaderCheck check) {
+    deadline(check).check = check;
+  }
+
+  /// As [TtlMonitor#heartbeat].
+  synchronized CompletableFuture<?> heartbeat(LeaderCheck check, Beat beat, Context context) {
+    Deadline deadline = deadline(check);
+    if (deadline.supersedes(beat, nowNanos())) {
+      return DONE;
+    }
+    Optional<String> output = outputIfStatusIs(beat.status(), deadline);
+    if (beat.isLoss() && output.isPresent()) {
+      return deadline.lastReport;
+    }
+    if (output.isEmpty()) {
+      context.limiter().admitEssentialWrite(context.caller());
+    }
+    if (!beat.isLoss()) {
+      restart(deadline, beat.request());
+    }
+    if (output.isEmpty()
+        || (!output.get().equals(beat.output()) && context.limiter().tryAdmit(context.caller()))) {
+      var result = new CheckResult(check.id(), beat.status(), beat.output());
+      deadline.proposed = result;
+      deadline.lastReport = writes.propose(check.reporter().report(List.of(result)));
+    }
+    return deadline.lastReport;
+  }
+
+  private void restart(Deadline deadline, String request) {
+    deadline.heartbeatNanos = nowNanos();
+    deadline.dueNanos = deadline.heartbeatNanos + deadline.check.definition().ttl().toNanos();
+    if (!request.isEmpty()) {
+      deadline.request = request;
+    }
+    if (deadline.dueNanos < deadline.visitNanos) { // it ends a grace period
+      enqueue(deadline, deadline.dueNanos);
+    }
+  }
+
+  /// Returns the output that the check has after all earlier reports, if it then has this status.
+  private Optional<String> outputIfStatusIs(String status, Deadline deadline) {
+    Optional<CheckResult> result;
+    if (deadline.isSettled()) {
+      deadline.proposed = null;
+      result = deadline.check.storedResult(state.get());
+    } else {
+      result =
+          Optional.ofNullable(deadline.proposed)
+              .filter(_ -> !deadline.lastReport.isCompletedExceptionally());
+    }
+    return result.filter(it -> it.status().equals(status)).map(CheckResult::output);
+  }
+
+  /// Makes the visits whose time has come, and completes when their expiries are applied.
+  ///
+  /// @param limit the most visits
+  synchronized CompletableFuture<?> expire(int limit) {
+    Snapshot now = state.get();
+    long nowNanos = nowNanos();
+    Map<LeaderCheck.Reporter, List<Deadline>> expired = new LinkedHashMap<>();
+    for (int i = 0; i < limit && !queue.isEmpty() && queue.first().visitNanos <= nowNanos; i++) {
+      Deadline deadline = queue.removeFirst();
+      boolean isDue = deadline.dueNanos <= nowNanos;
+      if (!deadline.check.existsIn(now) || (isDue && hasFailed(deadline))) {
+        deadlines.remove(deadline.id);
+      } else if (isDue) {
+        expired.computeIfAbsent(deadline.check.reporter(), _ -> new ArrayList<>()).add(deadline);
+        enqueue(deadline, nowNanos + 1);
+      } else {
+        enqueue(deadline, deadline.dueNanos);
+      }
+    }
+    List<CompletableFuture<?>> reports = new ArrayList<>();
+    expired.forEach((reporter, batch) -> reports.add(reportExpired(reporter, batch)));
+    return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new));
+  }
+
+  /// The expiry must replace a loss of presence, which ends no session and removes nothing.
+  private boolean hasFailed(Deadline deadline) {
+    return deadline.isSettled()
+        && outputIfStatusIs(Check.CRITICAL, deadline)
+            .filter(it -> !PresenceOutput.matches(it))
+            .isPresent();
+  }
+
+  private CompletableFuture<?> reportExpired(LeaderCheck.Reporter reporter, List<Deadline> batch) {
+    List<LeaderCheck> checks = batch.stream().map(it -> it.check).toList();
+    CompletableFuture<Outcome> report =
+        writes.proposeAsLeader(
+            reporter.report(
+                checks.stream()
+                    .map(it -> new CheckResult(it.id(), Check.CRITICAL, EXPIRED))
+                    .toList()));
+    for (Deadline deadline : batch) {
+      deadline.proposed = null;
+      deadline.lastReport = report;
+    }
+    return report.thenRun(() -> checks.forEach(check -> check.expired(observer)));
+  }
+
+  /// The time until the next visit; zero if it is due, and empty if there is none.
+  synchronized Optional<Duration> untilNextVisit() {
+    hasEarlierVisit.set(false);
+    return queue.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(Math.max(0, queue.first().visitNanos - nowNanos())));
+  }
+
+  /// Returns true once if the last result of [#untilNextVisit] is too late.
+  boolean takeEarlierVisit() {
+    return hasEarlierVisit.getAndSet(false);
+  }
+
+  private Deadline deadline(LeaderCheck check) {
+    Deadline deadline = deadlines.get(check.id());
+    if (deadline == null) {
+      deadline = new Deadline(check, nowNanos() + firstTtl(check).toNanos());
+      deadlines.put(check.id(), deadline);
+      enqueue(deadline, deadline.dueNanos);
+    }
+    return deadline;
+  }
+
+  private void enqueue(Deadline deadline, long atNanos) {
+    queue.remove(deadline);
+    deadline.visitNanos = Math.min(atNanos, nowNanos() + MAX_IDLE_NANOS);
+    if (queue.isEmpty() || deadline.visitNanos < queue.first().visitNanos) {
+      hasEarlierVisit.set(true);
+    }
+    queue.add(deadline);
+  }
+
+  private Duration firstTtl(LeaderCheck check) {
+    OwnCheck own = check.definition();
+    return check.storedResult(state.get()).isPresent()
+        ? own.ttl()
+        : Collections.max(List.of(own.ttl(), own.gracePeriod()));
+  }
+}

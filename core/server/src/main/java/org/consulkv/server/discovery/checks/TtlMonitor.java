@@ -1,0 +1,177 @@
+package org.consulkv.server.discovery.checks;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the TTL checks of keys and of agentless instances critical when their heartbeats stop. The
+/// deadlines are in the memory of the leader, on its monotonic clock, so a steady heartbeat writes
+/// nothing. A new leader grants every check its full TTL.
+///
+/// A round reads only the checks that have changed since the last one, and visits only the
+/// deadlines that are due. It runs after such a change and at the next deadline.
+///
+/// Threading: [#start] and [#stop] are called one at a time; the rest by any thread.
+public final class TtlMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
+
+  /// The checks of one round. It bounds the time of a task, and the size of its commands.
+  private static final int ROUND_CHECKS = 200;
+
+  /// Combines the deadlines that follow each other. A check expires at most this much too late.
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+
+  private final List<CheckSource> sources;
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Clock clock;
+  private final Timers timers;
+  private final ServerObserver observer;
+  private volatile @Nullable Term term;
+
+  public TtlMonitor(
+      List<CheckSource> sources,
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      Clock clock,
+      Timers timers,
+      ServerObserver observer) {
+    this.sources = List.copyOf(sources);
+    this.writes = writes;
+    this.state = state;
+    this.clock = clock;
+    this.timers = timers;
+    this.observer = observer;
+  }
+
+  /// Starts when this server becomes the leader.
+  public void start() {
+    stop();
+    Term started = new Term();
+    term = started;
+    started.task.start();
+  }
+
+  public void stop() {
+    Term ended = term;
+    term = null;
+    if (ended != null) {
+      ended.task.close();
+    }
+  }
+
+  /// Restarts the TTL, and completes when the state has this result. That is free of the token's
+  /// rate limit only if it changes nothing. Beyond the limit, a new output is left out, and a new
+  /// status is refused.
+  ///
+  /// The [loss of presence][PresenceOutput] does not restart the TTL, and does not hide an earlier
+  /// failure. It is ignored if a later request for the check has opened, or if there was a
+  /// heartbeat within its age.
+  ///
+  /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
+  public CompletableFuture<Void> heartbeat(LeaderCheck check, Beat beat, Context context) {
+    // Between two leaders no deadline is kept, because the next one grants a full TTL.
+    Term current = Objects.requireNonNullElseGet(term, Term::new);
+    try {
+      return current.deadlines.heartbeat(check, beat, context).thenAccept(_ -> {});
+    } finally {
+      if (current.deadlines.takeEarlierVisit()) {
+        timers.after(Duration.ZERO, current.task::wake);
+      }
+    }
+  }
+
+  /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It
+  /// visits all TTL checks on the calling thread.
+  public CompletableFuture<?> expireChecks() {
+    Term current = term;
+    if (current == null) {
+      return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
+    }
+    changed(state.get(), 0, WatchSet.NONE).forEach(current.deadlines::track);
+    return AsyncErrors.attempt(
+        () -> current.deadlines.expire(Integer.MAX_VALUE).thenRun(current.task::wake));
+  }
+
+  private Stream<LeaderCheck> changed(Snapshot snapshot, long afterIndex, WatchSet watches) {
+    return sources.stream()
+        .map(source -> source.ttlChecks(snapshot, afterIndex, watches))
+        .reduce(Stream.empty(), Stream::concat);
+  }
+
+  /// The state of one leadership.
+  ///
+  /// Threading: one round runs at a time, on any thread.
+  private final class Term {
+    private final HeartbeatTimers deadlines = new HeartbeatTimers(writes, state, clock, observer);
+    private final PeriodicTask task =
+        new PeriodicTask("ttl_monitor", timers, Backoff.fixed(MIN_PAUSE), this::run)
+            .onFailure(this::failed);
+
+    /// The checks up to this index are tracked, or in `untracked`.
+    private long seenIndex;
+
+    private long restoreIndex;
+    private Iterator<LeaderCheck> untracked = Collections.emptyIterator();
+    private WatchSet watches = WatchSet.NONE;
+
+    private CompletableFuture<Duration> run(PeriodicTask.Round round) {
+      if (!untracked.hasNext()) {
+        readChanges(state.get());
+      }
+      for (int i = 0; i < ROUND_CHECKS && untracked.hasNext(); i++) {
+        deadlines.track(untracked.next());
+      }
+      return deadlines.expire(ROUND_CHECKS).thenApply(_ -> pause(round));
+    }
+
+    /// The rows of a restore keep their indexes. Those of a provisional state appear later, with
+    /// the index of the command that has reserved them.
+    private void readChanges(Snapshot snapshot) {
+      watches = new WatchSet();
+      untracked =
+          changed(snapshot, snapshot.restoreIndex() == restoreIndex ? seenIndex : 0, watches)
+              .iterator();
+      seenIndex = snapshot.lastExact().index();
+      restoreIndex = snapshot.restoreIndex();
+    }
+
+    private Duration pause(PeriodicTask.Round round) {
+      Optional<Duration> next = deadlines.untilNextVisit();
+      if (untracked.hasNext() || next.filter(Duration::isZero).isPresent()) {
+        return Duration.ZERO;
+      }
+      round.onEnd(watches.onChange(round::endPause)::cancel);
+      return next.map(it -> Collections.max(List.of(it, MIN_PAUSE)))
+          .orElse(PeriodicTask.UNTIL_WOKEN);
+    }
+
+    private void failed(Throwable cause, int failures) {
+      if (failures == 1) {
+        LOG.atWarn()
+            .addKeyValue("error", LogErrors.translate(cause).getMessage())
+            .log("failed to expire TTL checks, will retry");
+      }
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package org.consulkv.state.agentless;
+
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+
+/// A change to the instances of the virtual node. `CatalogCommand.Deregister` removes one.
+public sealed interface AgentlessCommand extends Command {
+  @Override
+  default int requiredVersion() {
+    return StateVersion.AGENTLESS;
+  }
+
+  /// Creates the virtual node if it is missing, and adds or updates an instance and checks on it.
+  /// If one of them is refused, nothing changes.
+  ///
+  /// A check keeps its status if its definition, and the address and port of its instance, stay the
+  /// same.
+  ///
+  /// @param replacesChecks whether to remove the other checks of the instance, except that of its
+  ///   maintenance mode
+  /// @param probeLimitBytes the outcome is [AgentlessOutcome.TooManyProbes] if the command would
+  ///   raise [AgentlessNode#probeBytes] above this
+  record Register(
+      String datacenter,
+      Optional<Service> service,
+      List<AgentlessCheck.Definition> checks,
+      boolean replacesChecks,
+      long probeLimitBytes)
+      implements AgentlessCommand {
+    /// The most checks of one instance.
+    public static final int MAX_CHECKS = 64;
+
+    public Register {
+      checks = List.copyOf(checks);
+    }
+
+    /// The rows of its checks in the catalog.
+    public List<Check> initialRows() {
+      return checks.stream().map(AgentlessCheck.Definition::initialRow).toList();
+    }
+
+    /// Only creates the virtual node.
+    public static Register ofNode(String datacenter) {
+      return new Register(datacenter, Optional.empty(), List.of(), false, 0);
+    }
+  }
+
+  /// Stores results, each for an [AgentlessCheck#registration] that still exists.
+  record Report(List<CheckResult> results) implements AgentlessCommand {
+    public Report {
+      results = List.copyOf(results);
+    }
+  }
+
+  /// Removes the instances whose failures continue.
+  record RemoveFailed(List<CheckFailure> failures) implements AgentlessCommand {
+    public RemoveFailed {
+      failures = List.copyOf(failures);
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package org.consulkv.state.cascade;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessCheck.Definition;
+import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.AgentlessCommand.Register;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.AgentlessOutcome;
+import org.consulkv.state.agentless.CheckFailure;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.consulkv.state.radix.WatchSet;
+
+/// Applies the commands for agentless instances. None of them visits other instances of the virtual
+/// node.
+public final class AgentlessApply {
+  private AgentlessApply() {}
+
+  public static Outcome apply(Transaction txn, AgentlessCommand command) {
+    return switch (command) {
+      case Register register -> register(txn, register);
+      case AgentlessCommand.Report report -> {
+        report.results().forEach(result -> store(txn, result));
+        yield AgentlessOutcome.DONE;
+      }
+      case AgentlessCommand.RemoveFailed remove -> removeFailed(txn, remove.failures());
+    };
+  }
+
+  private static Outcome register(Transaction txn, Register register) {
+    Transaction.Savepoint before = txn.savepoint();
+    long bytesBefore = probeBytes(txn);
+    try {
+      createNode(txn, register.datacenter());
+      boolean moved = register.service().isPresent() && putService(txn, register);
+      for (Definition check : register.checks()) {
+        putCheck(txn, check, moved);
+      }
+    } catch (CatalogConflict conflict) {
+      txn.rollback(before);
+      return new Outcome.Failed(conflict.reason());
+    }
+    if (probeBytes(txn) > Math.max(bytesBefore, register.probeLimitBytes())) {
+      txn.rollback(before);
+      return new AgentlessOutcome.TooManyProbes();
+    }
+    return AgentlessOutcome.DONE;
+  }
+
+  private static void createNode(Transaction txn, String datacenter) throws CatalogConflict {
+    if (AgentlessNode.of(txn).isPresent()) {
+      return;
+    }
+    if (txn.first(CatalogTables.NODE_NAME, AgentlessNode.NAME).isPresent()) {
+      throw new CatalogConflict(
+          "an ordinary node has the reserved name "
+              + AgentlessNode.NAME
+              + "; remove it with /v1/catalog/deregister");
+    }
+    NodeApply.put(txn, AgentlessNode.row(datacenter));
+    txn.put(AgentlessNode.TABLE, new AgentlessNode(0, txn.index()));
+  }
+
+  /// Returns whether the instance had another name, address or port before.
+  private static boolean putService(Transaction txn, Register register) throws CatalogConflict {
+    Service service = register.service().orElseThrow().toBuilder().node(AgentlessNode.NAME).build();
+    Optional<Service> old = txn.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(service.id()));
+    ServiceApply.put(txn, service);
+    for (Check check : checksOf(txn, service.id())) {
+      if (register.checks().stream().anyMatch(it -> FoldedName.same(it.id(), check.id()))) {
+        continue;
+      }
+      if (register.replacesChecks() && !Check.isMaintenance(check.id())) {
+        CheckApply.remove(txn, check);
+      } else {
+        CheckApply.put(txn, check); // copies the new name and tags
+      }
+    }
+    return old.filter(it ->
+            !FoldedName.same(it.name(), service.name())
+                || !it.address().equals(service.address())
+                || it.port() != service.port())
+        .isPresent();
+  }
+
+  /// A probe that stays the same is not restarted, because a program that repeats its registration
+  /// would otherwise stay in its grace period. A TTL check always gets a new registration, which
+  /// ends the presence requests for the old one.
+  private static void putCheck(Transaction txn, Definition definition, boolean moved)
+      throws CatalogConflict {
+    Optional<Check> stored =
+        txn.first(CatalogTables.CHECK_ID, AgentlessNode.scoped(definition.id()));
+    requireRoom(txn, definition, stored);
+    Optional<AgentlessCheck> old = txn.first(AgentlessCheck.ID, definition.id());
+    boolean continues =
+        !moved
+            && stored.isPresent()
+            && old.filter(it -> it.definition().equals(definition)).isPresent();
+    CheckApply.put(txn, continues ? stored.orElseThrow() : definition.initialRow());
+    if (!continues || !definition.isProbed()) {
+      boolean reported = continues && old.orElseThrow().reported();
+      txn.put(
+          AgentlessCheck.TABLE, new AgentlessCheck(definition, txn.index(), reported, txn.index()));
+      addProbeBytes(
+          txn, definition.probeBytes() - old.map(it -> it.definition().probeBytes()).orElse(0L));
+    }
+  }
+
+  /// A check never moves to another instance, as it would on an agent: the first instance would be
+  /// left without a check, and so be passing for ever.
+  private static void requireRoom(Transaction txn, Definition definition, Optional<Check> stored)
+      throws CatalogConflict {
+    if (stored.filter(it -> !FoldedName.same(it.serviceId(), definition.serviceId())).isPresent()) {
+      throw new CatalogConflict(
+          "another agentless instance has a check with the ID \""
+              + definition.id()
+              + "\"; leave CheckID out, or make it unique in the datacenter");
+    }
+    if (definition.serviceId().isEmpty()) {
+      throw new CatalogConflict("the check has no ServiceID");
+    }
+    if (stored.isEmpty() && checksOf(txn, definition.serviceId()).size() >= Register.MAX_CHECKS) {
+      throw new CatalogConflict(
+          "an agentless instance may have at most " + Register.MAX_CHECKS + " checks");
+    }
+  }
+
+  private static List<Check> checksOf(Transaction txn, String serviceId) {
+    return txn.all(CatalogTables.CHECK_NODE_SERVICE, AgentlessNode.scoped(serviceId), WatchSet.NONE)
+        .toList();
+  }
+
+  private static void store(Transaction txn, CheckResult result) {
+    AgentlessCheck check = AgentlessCheck.find(txn, result.ownId()).orElse(null);
+    if (check == null) {
+      return;
+    }
+    check
+        .row(txn)
+        .ifPresent(row -> CheckApply.store(txn, row, check.statusFor(result), result.output()));
+    if (!check.reported()) {
+      txn.put(
+          AgentlessCheck.TABLE,
+          new AgentlessCheck(check.definition(), check.registeredIndex(), true, txn.index()));
+    }
+  }
+
+  private static Outcome removeFailed(Transaction txn, List<CheckFailure> failures) {
+    List<String> removed = new ArrayList<>();
+    for (CheckFailure failure : failures) {
+      txn.first(CatalogTables.CHECK_ID, AgentlessNode.scoped(failure.checkId()))
+          .filter(check -> CheckFailure.of(txn, check).equals(Optional.of(failure)))
+          .ifPresent(check -> {
+            CatalogApply.removeService(txn, check.node(), check.serviceId());
+            removed.add(check.serviceId());
+          });
+    }
+    return new AgentlessOutcome.Removed(removed);
+  }
+
+  /// Removes the definition of a check that has left the catalog, by whichever command.
+  static void checkRemoved(Transaction txn, Check check) {
+    if (AgentlessNode.is(txn, check.node())) {
+      txn.first(AgentlessCheck.ID, check.id())
+          .ifPresent(row -> {
+            txn.remove(AgentlessCheck.TABLE, row);
+            addProbeBytes(txn, -row.definition().probeBytes());
+          });
+    }
+  }
+
+  private static long probeBytes(Transaction txn) {
+    return AgentlessNode.of(txn).map(AgentlessNode::probeBytes).orElse(0L);
+  }
+
+  private static void addProbeBytes(Transaction txn, long bytes) {
+    if (bytes != 0) {
+      txn.put(AgentlessNode.TABLE, new AgentlessNode(probeBytes(txn) + bytes, txn.index()));
+    }
+  }
+}
