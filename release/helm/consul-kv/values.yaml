@@ -33,6 +33,11 @@ secure:
   extraDnsNames: []
   extraIpAddresses: []
 
+# Services that register through the servers' Service belong to the cluster, and any server accepts their heartbeats.
+# Without this, each belongs to the server that happened to receive the registration. Client agents are not affected.
+agentless:
+  enabled: true
+
 # Before an installation or upgrade changes anything, a Job starts a separate server with the new values. The Secrets,
 # volumes and service account that the values name must exist by then.
 validation:

@@ -87,6 +87,9 @@ consul-kv/00-chart.hcl: |
   server           = true
   {{- /* Without a leader, the trial saves no snapshot that could replace a real one. */}}
   bootstrap_expect = {{ ternary 3 $expect $isTrial }}
+  {{- if $values.agentless.enabled }}
+  agentless { enabled = true }
+  {{- end }}
   {{- if $values.secure.enabled }}
   {{- $names := include "consul-kv.serviceNames" (list $root $name) | fromJsonArray }}
   {{- range include "consul-kv.serviceNames" (list $root (print $name "-server")) | fromJsonArray }}

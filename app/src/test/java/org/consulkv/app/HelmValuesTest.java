@@ -183,6 +183,15 @@ class HelmValuesTest {
   }
 
   @Test
+  void onlyTheServersRegisterAgentless() throws Exception {
+    String manifests = helm(0, "template", "--set=client.enabled=true");
+
+    assertThat(resource(manifests, "StatefulSet", "consul-server"))
+        .contains("agentless { enabled = true }");
+    assertThat(resource(manifests, "DaemonSet", "consul-client")).doesNotContain("agentless");
+  }
+
+  @Test
   void oneValueSchedulesBackups() throws Exception {
     assertThat(helm(0, "template")).doesNotContain("snapshot_agent");
     assertThat(helm(0, "template", "--set=backup.enabled=true")).contains("interval = \"1h\"");
