@@ -87,6 +87,7 @@ nav:
           - Stream API: reference/streams.md
           - Discovery guarantees: reference/discovery.md
           - Health check reference: reference/health-checks.md
+          - Agentless registration: reference/agentless.md
           - Health-checked key API: reference/key-health.md
           - Java reference: reference/jvm.md
       - Compatibility:

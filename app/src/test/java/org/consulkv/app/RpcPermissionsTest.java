@@ -111,6 +111,7 @@ class RpcPermissionsTest {
             """
                 .formatted(folder, GOSSIP_KEY));
     assertThat(secured.agent.put("/v1/kv/beating?check-ttl=1h&token=root", "")).startsWith("200");
+    registerBeating();
     String failing =
         """
         {"Node": "n", "SkipNodeUpdate": true, "Service": {"Service": "failing"},
@@ -118,6 +119,15 @@ class RpcPermissionsTest {
         """;
     assertThat(secured.agent.put("/v1/catalog/register?token=root", failing)).startsWith("200");
     Await.until(() -> send("api", http(SecuredServer.MANAGEMENT)).contains("protected"));
+  }
+
+  private void registerBeating() {
+    String beating =
+        """
+        {"Name": "beating", "Checks": [{"CheckID": "beating", "TTL": "1h"}, {"CheckID": "beating-too", "TTL": "1h"}]}
+        """;
+    assertThat(secured.agent.put("/v1/agent/service/register?agentless&token=root", beating))
+        .startsWith("200");
   }
 
   @AfterAll
@@ -247,10 +257,10 @@ class RpcPermissionsTest {
             .matches(call.succeeded().negate()));
     assertThat(secured.server.reads().snapshot().lastIndex(CatalogTables.SERVICES))
         .isEqualTo(services);
-    permitted.forEach((caller, secret) ->
-        assertThat(send(method, call.request().apply(secret)))
-            .as(caller)
-            .matches(call.succeeded()));
+    permitted.forEach((caller, secret) -> {
+      assertThat(send(method, call.request().apply(secret))).as(caller).matches(call.succeeded());
+      registerBeating(); // the call may have removed a check
+    });
   }
 
   @Test

@@ -38,6 +38,7 @@ import org.consulkv.registry.keycheck.NodeKeyChecks;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
+import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.routing.query.QueryFailover;
@@ -113,6 +114,7 @@ final class FakeAgent implements Agent {
     cluster.add(QueryFailover.OPERATIONS);
     cluster.add(List.of(RemoteTokens.OPERATION));
     cluster.add(NodeKeyChecks.operations((_, _, _) -> {}));
+    cluster.add(NodeCatalog.OPERATIONS);
     cluster.add(RemoteRegistry.operations());
     tokenSource =
         server

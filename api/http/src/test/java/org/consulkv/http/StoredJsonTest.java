@@ -91,10 +91,11 @@ class StoredJsonTest {
           HistoryTables.CHANGES,
           BindingTables.BINDINGS,
           BindingTables.STATUSES,
+          BindingTables.OUTPUTS,
+          // They are shown as the instances, checks and sessions of the virtual node.
           AgentlessNode.TABLE,
           AgentlessCheck.TABLE,
           CheckDependent.TABLE,
-          BindingTables.OUTPUTS,
           // It is shown with the description of its token.
           AclTables.TOKEN_LIMITS,
           // It is shown as details of checks.

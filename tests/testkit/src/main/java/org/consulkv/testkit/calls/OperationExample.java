@@ -19,13 +19,16 @@ public record OperationExample(
   private static final String READ =
       "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"} ";
   private static final String READ_KEYS = "key_prefix \"\" {policy=\"read\"}";
+  private static final String MINE = "service \"mine\" {policy=\"write\"}";
+  private static final String BEATING = "service \"beating\" {policy=\"write\"}";
   private static final String ADDRESS = "10.0.0.9";
   private static final int SRV = 33;
 
   /// The caller of a test, and the data of its server, which has the service `web`. In
   /// `RpcPermissionsTest`, its instance has the address 10.0.0.9, the prepared query `q` finds it,
   /// its check and the keys contain the word `protected`, the key `beating` has a TTL check, and
-  /// the service `failing` has a check of the same name.
+  /// the service `failing` has a check of the same name. The agentless instance `beating` has the
+  /// TTL checks `beating` and `beating-too`.
   ///
   /// @param node a node with an instance of `web`
   /// @param instance the id of that instance
@@ -43,6 +46,15 @@ public record OperationExample(
           case "acl.resolve" -> action(READ_KEYS, "KEY");
           case "acl.global-token" -> action(READ_KEYS, "KEY", 1, it.secret(), 2, "dc2");
           case "acl.changes" -> read("acl = \"write\"", "Master Token", 2, 1);
+          case "agentless.register" -> action(MINE, "", 1, agentless(), 2, ttlCheck());
+          case "agentless.deregister" -> action(BEATING, "", 1, "", 2, "beating-too");
+          case "agentless.maintain" -> action(BEATING, "", 1, "_agentless", 2, "beating", 4, "why");
+          case "agentless.heartbeat" ->
+              action(
+                  BEATING, "", 1, "beating", 3, Message.of(1, "passing", 2, "note", 3, "request"));
+          case "agentless.ttl-registration" -> action(BEATING, "", 1, "beating");
+          case "agentless.instances" -> read(READ, "beating", 2, "beating");
+          case "agentless.existing" -> read(READ, "beating", 1, "beating");
           case "catalog.view" -> read(READ, "protected", 1, node);
           case "catalog.alias" -> read(READ, "protected", 1, node, 2, it.instance());
           case "catalog.entry" -> read(READ, "", 1, node);
@@ -124,6 +136,16 @@ public record OperationExample(
     Message service = Message.of(1, node, 2, "mine", 3, "mine", 16, Message.of(2, Message.of()));
     Message check = Message.of(1, node, 2, "mine", 7, "mine", 15, Message.of());
     return Message.of(1, Message.of(2, node), 2, 1, 3, service, 4, check);
+  }
+
+  private static Message agentless() {
+    return Message.of(2, "mine", 3, "mine", 7, ADDRESS, 16, Message.of(2, Message.of()));
+  }
+
+  private static Message ttlCheck() {
+    Message own =
+        Message.of(2, "ttl", 4, "{}", 5, Message.of(1, TimeUnit.HOURS.toNanos(1)), 6, "passing");
+    return Message.of(1, "mine", 2, "mine", 4, "mine", 7, own);
   }
 
   /// A coordinate whose eight dimensions are 0.
