@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -213,6 +214,34 @@ class FailoverTest {
 
     assertThat(first.requests).noneMatch(request -> request.contains("/deregister/"));
     assertThat(second.requests).singleElement().asString().contains("/deregister/", "?agentless");
+  }
+
+  /// The leader would take its end for the death of the process, because it has seen it last.
+  @Test
+  @IntegrationTier
+  void aPresenceRequestThatAFormerAgentAcceptsLateIsSupersededBeforeItIsClosed() throws Exception {
+    BlockingQueue<HttpExchange> held = new LinkedBlockingQueue<>();
+    first.agentless(200).responses.add(held::add);
+    first.agentless(503);
+    second.agentless(200).responses.add(FailoverTest::acceptPresence);
+    second.otherwise = 200;
+    Registration web = client.services().register(ServiceInstance.of("web", "a", 80), RARELY);
+    web.update();
+    second.requests.take();
+    assertThat(second.requests.take()).contains("presence");
+    web.update();
+    assertThat(second.requests.take()).doesNotContain("presence");
+
+    HttpExchange late = held.take();
+    acceptPresence(late);
+    late.getResponseBody().write(new byte[16 << 20]); // fails if the client has closed
+    Await.until(() -> second.requests.stream().anyMatch(it -> it.contains("presence")));
+  }
+
+  private static void acceptPresence(HttpExchange exchange) throws IOException {
+    exchange.getResponseHeaders().add("Content-Type", Transport.NDJSON);
+    exchange.sendResponseHeaders(200, 0);
+    exchange.getResponseBody().flush();
   }
 
   @Test

@@ -93,6 +93,11 @@ public final class Lock extends ClientCommand {
     } else if (monitorRetry.number() < 0) {
       return terminal.fail("Number for 'monitor-retry' must be >= 0");
     }
+    if (agentless.isOn()) {
+      terminal.hintAfter(
+          "Missing node registration",
+          () -> List.of("-agentless needs consul-kv 2.1 or later on all servers."));
+    }
     String prefix = arguments.getFirst().replaceFirst("^/", "").replaceFirst("/+$", "");
     List<String> words = arguments.subList(1, arguments.size());
     String program = String.join(" ", words);
