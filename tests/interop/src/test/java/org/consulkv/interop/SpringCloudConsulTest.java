@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -16,7 +17,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.consulkv.testkit.docs.IntegrationsGuide;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.machine.RandomBalancer;
@@ -119,7 +119,7 @@ class SpringCloudConsulTest {
   /// Uses the properties of the guide.
   private static ConfigurableApplicationContext startBackend(
       RandomBalancer balancer, boolean heartbeats) throws IOException {
-    String guide = IntegrationsGuide.read("docs/guides/service-discovery.md");
+    String guide = Files.readString(Path.of("../../docs/guides/service-discovery.md"));
     return new SpringApplicationBuilder(Backend.class)
         .properties(guide.split("```properties\n", -1)[1].split("\n```", -1)[0].split("\n", -1))
         .run(
