@@ -1,6 +1,5 @@
 package org.consulkv.state.agentless;
 
-import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
@@ -32,10 +31,9 @@ public record AgentlessNode(long probeBytes, long index) {
     return view.first(ID, NAME, WatchSet.NONE);
   }
 
-  /// Its row in the catalog.
+  /// Its row in the catalog. It has no metadata, which DNS would repeat for each instance.
   public static Node row(String datacenter) {
-    return new Node(
-        "", NAME, "", datacenter, null, Map.of("agentless", "true"), Locality.NONE, 0, 0);
+    return new Node("", NAME, "", datacenter, null, null, Locality.NONE, 0, 0);
   }
 
   public static boolean hasName(String node) {
