@@ -3,6 +3,7 @@ package org.consulkv.interop.snapshot;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
@@ -65,6 +69,8 @@ public final class ConsulExport {
           AclTables.BOOTSTRAP,
           CatalogTables.SERVICE_CHANGES,
           CheckHistory.TABLE,
+          AgentlessNode.TABLE,
+          CheckDependent.TABLE,
           KvTable.REAPED,
           ReapedFolders.TABLE,
           SyncTable.TABLE,
@@ -137,6 +143,7 @@ public final class ConsulExport {
     /// Reports what the file omits, and what these servers ignore in it.
     public ConversionReport omissions(Snapshot state, KeyEncryption encryption) {
       ConversionReport report = ConsulExport.omissions(state, encryption);
+      new AgentlessOmission(state, true).addTo(report);
       new ExportLosses(state, minor, report).addAll();
       return report;
     }
@@ -144,9 +151,12 @@ public final class ConsulExport {
 
   private final Snapshot state;
   private final KeyEncryption encryption;
+  private final AgentlessOmission agentless;
   private final OutputStream out;
 
-  private ConsulExport(Snapshot state, KeyEncryption encryption, OutputStream out) {
+  private ConsulExport(
+      Snapshot state, KeyEncryption encryption, AgentlessOmission agentless, OutputStream out) {
+    this.agentless = agentless;
     this.state = state;
     this.encryption = encryption;
     this.out = out;
@@ -166,11 +176,19 @@ public final class ConsulExport {
       Snapshot state, KeyEncryption encryption, Target servers, OutputStream target)
       throws IOException {
     var out = new BufferedOutputStream(target, 1 << 16);
-    new ConsulExport(state, encryption, out).writeAll(servers);
+    new ConsulExport(state, encryption, new AgentlessOmission(state, true), out).writeAll(servers);
     out.flush();
   }
 
-  /// Reports what [#write] omits. That includes any table that this class does not know.
+  /// Writes records that no server will restore, so they include the virtual node.
+  static void writeForReading(Snapshot state, OutputStream target) throws IOException {
+    var out = new BufferedOutputStream(target, 1 << 16);
+    new ConsulExport(state, KeyEncryption.NONE, new AgentlessOmission(state, false), out)
+        .writeAll(Target.DEFAULT);
+    out.flush();
+  }
+
+  /// Reports what the format cannot express. That includes any table that this class does not know.
   public static ConversionReport omissions(Snapshot state, KeyEncryption encryption) {
     var report = new ConversionReport();
     if (authority(state).filter(ca -> PortableAuthority.of(ca, encryption).isEmpty()).isPresent()) {
@@ -194,6 +212,8 @@ public final class ConsulExport {
         report.omit("earlier versions of keys", UNSUPPORTED, rows);
       } else if (rows > 0 && table == BindingTables.BINDINGS) {
         report.omit("checks of keys", "the keys are saved, also those that are not passing", rows);
+      } else if (rows > 0 && table == AgentlessCheck.TABLE) {
+        report.omit("definitions of agentless checks", UNSUPPORTED, rows);
       } else if (rows > 0 && table == FenceTable.TABLE) {
         report.omit("fencing numbers", "the locks are saved without them", rows);
       } else if (rows > 0 && table == AclTables.TOKEN_LIMITS) {
@@ -254,6 +274,9 @@ public final class ConsulExport {
     long lastIndex = indexes.values().stream().reduce(1L, Math::max);
     RecordBuilder.encode(RecordBuilder.of("LastIndex", lastIndex)).writeTo(out);
     for (Node node : state.rows(CatalogTables.NODES).toList()) {
+      if (agentless.omitsNode(node.name())) {
+        continue;
+      }
       Bytes name = Index.nameKey(node.name());
       record(RecordType.REGISTER, CatalogRecords.write(node));
       each(
@@ -275,10 +298,21 @@ public final class ConsulExport {
         RecordType.COORDINATES,
         state.rows(CoordinateTable.TABLE),
         row -> List.of(CatalogRecords.write(row)));
-    each(RecordType.SESSION, state.rows(SessionTable.TABLE), StoreRecords::write);
+    eachPresent(
+        RecordType.SESSION,
+        state.rows(SessionTable.TABLE),
+        session ->
+            agentless.omitsNode(session.node())
+                ? Optional.empty()
+                : Optional.of(StoreRecords.write(session)));
     writeAccessControl();
-    each(RecordType.KEY, state.rows(KvTable.TABLE), StoreRecords::write);
-    for (KvTable.Tombstone deleted : state.rows(KvTable.TOMBSTONES).toList()) {
+    eachPresent(
+        RecordType.KEY,
+        state.rows(KvTable.TABLE),
+        key -> agentless.remainderOf(key).map(StoreRecords::write));
+    List<KvTable.Tombstone> tombstones = new ArrayList<>(state.rows(KvTable.TOMBSTONES).toList());
+    tombstones.addAll(agentless.tombstones());
+    for (KvTable.Tombstone deleted : tombstones) {
       // The index of the table covers the deletion of all keys.
       if (!deleted.start().encoded().isEmpty()) {
         record(
@@ -287,7 +321,11 @@ public final class ConsulExport {
                 new KvEntry(deleted.start(), Bytes.EMPTY, 0, 0, null, 0, deleted.index())));
       }
     }
-    each(RecordType.QUERY, state.rows(QueryTable.TABLE), StoreRecords::write);
+    eachPresent(
+        RecordType.QUERY,
+        state.rows(QueryTable.TABLE),
+        query ->
+            agentless.omits(query) ? Optional.empty() : Optional.of(StoreRecords.write(query)));
     each(RecordType.AUTOPILOT, state.rows(AutopilotTable.TABLE), StoreRecords::write);
     if (portable.isPresent()) {
       for (var entry : AuthorityRecords.write(ca.orElseThrow(), portable.get())) {
@@ -352,14 +390,23 @@ public final class ConsulExport {
                 "service_kind." + (service.kind().isEmpty() ? "typical" : service.kind()),
                 state.lastIndex(CatalogTables.SERVICES)));
     AclQueries.resetIndex(state).ifPresent(index -> indexes.put(IndexNames.BOOTSTRAP, index));
+    agentless.advance(indexes);
     indexes.values().removeIf(index -> index == 0);
     return indexes;
   }
 
   private <T> void each(RecordType type, TreeScan<T> rows, Function<T, Object> convert)
       throws IOException {
+    eachPresent(type, rows, row -> Optional.of(convert.apply(row)));
+  }
+
+  private <T> void eachPresent(
+      RecordType type, TreeScan<T> rows, Function<T, Optional<Object>> convert) throws IOException {
     for (T row = rows.next(); row != null; row = rows.next()) {
-      record(type, convert.apply(row));
+      Optional<Object> converted = convert.apply(row);
+      if (converted.isPresent()) {
+        record(type, converted.get());
+      }
     }
   }
 

@@ -108,6 +108,7 @@ public final class ConsulImport {
   private final Set<String> nodes = new HashSet<>();
   private final Set<String> services = new TreeSet<>(FoldedName.ORDER);
   private final Map<SessionId, Session.Behavior> sessions = new HashMap<>();
+  private final Set<SessionId> refusedSessions = new HashSet<>();
   private final Map<String, ConfigEntry> intentions = new TreeMap<>();
   private final Set<Table<?>> filled = new HashSet<>();
 
@@ -333,10 +334,11 @@ public final class ConsulImport {
   }
 
   private void session(Session session) throws IOException {
+    sessions.put(session.id(), session.behavior());
     if (!names.admit("sessions", session)) {
+      refusedSessions.add(session.id());
       return;
     }
-    sessions.put(session.id(), session.behavior());
     if (target.following()) {
       report.omit("sessions", "they are renewed in the old cluster; clients must create new ones");
     } else {
@@ -344,12 +346,18 @@ public final class ConsulImport {
     }
   }
 
+  private boolean isImported(SessionId session) {
+    return !target.following()
+        && sessions.containsKey(session)
+        && !refusedSessions.contains(session);
+  }
+
   /// A lock whose session is omitted ends as if the session had been destroyed.
   private void key(KvEntry entry) throws IOException {
     if (entry.key().encoded().isEmpty()) {
       throw new IllegalArgumentException("field Key is empty");
     }
-    if (entry.holder() == null || (!target.following() && sessions.containsKey(entry.holder()))) {
+    if (entry.holder() == null || isImported(entry.holder())) {
       include("keys", KvTable.TABLE, entry);
       return;
     }
@@ -374,7 +382,8 @@ public final class ConsulImport {
   }
 
   private void query(PreparedQuery query) throws IOException {
-    if (target.following() && !query.session().isEmpty()) {
+    if (!query.session().isEmpty()
+        && SessionId.parse(query.session()).filter(this::isImported).isEmpty()) {
       report.omit("prepared queries", "they are deleted with their session");
       raise(QueryTable.TABLE.name(), newIndex);
     } else if (names.admit("prepared queries", query)) {

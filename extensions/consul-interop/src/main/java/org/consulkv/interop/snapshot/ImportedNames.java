@@ -18,6 +18,7 @@ import org.consulkv.server.engine.log.NameValidator;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -52,7 +53,8 @@ final class ImportedNames {
   /// @param what the kind of the row, in the plural
   boolean admit(String what, Object row) {
     List<String> key = key(row);
-    Optional<String> problem = NameValidator.problem(row).or(() -> collision(what, key));
+    Optional<String> problem =
+        NameValidator.problem(row).or(() -> reserved(row)).or(() -> collision(what, key));
     if (problem.isPresent()) {
       report.omitProtection(what + " " + quoted(key), problem.get());
       return false;
@@ -69,6 +71,21 @@ final class ImportedNames {
       default -> {}
     }
     return true;
+  }
+
+  /// In Consul it is an ordinary node. Here it would keep the virtual node from being created, and
+  /// nothing could update it. Its services and checks are omitted with it.
+  private static Optional<String> reserved(Object row) {
+    String node =
+        switch (row) {
+          case Node it -> it.name();
+          case Session it -> it.node();
+          default -> "";
+        };
+    return AgentlessNode.hasName(node)
+        ? Optional.of(
+            "the node name " + AgentlessNode.NAME + " is reserved for agentless instances")
+        : Optional.empty();
   }
 
   /// The names that identify a row; none if its table has another key.

@@ -43,7 +43,7 @@ public final class RecordPrinter {
         CompletableFuture.runAsync(
             () -> {
               try (OutputStream records = Channels.newOutputStream(pipe.sink())) {
-                ConsulExport.write(store.snapshot(), KeyEncryption.NONE, records);
+                ConsulExport.writeForReading(store.snapshot(), records);
               } catch (IOException e) {
                 throw new CompletionException(e);
               }

@@ -39,6 +39,7 @@ import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionTable;
 import org.consulkv.state.store.CommandCodec;
@@ -102,6 +103,32 @@ class ConsulFormatTest {
         .allMatch(line -> line.matches(".*\"Value\":(null|\"[\\w+/=]*\").*"));
     assertThat(text).containsPattern("\"CreateTime\":\"20\\d\\d-");
     assertThat(ofOurs.toString(StandardCharsets.UTF_8).lines()).containsAll(keys);
+  }
+
+  @Test
+  void omitsANodeWithTheNameOfTheVirtualOneAndAllThatDependsOnIt() throws IOException {
+    var node = RecordBuilder.of("Node", "_Agentless").with("Address", "10.0.0.1");
+    var file = new ByteArrayOutputStream();
+    file.write(
+        file(
+            RecordType.REGISTER.number,
+            node.with("Service", RecordBuilder.of("ID", "s").with("Service", "s"))));
+    file.write(RecordType.SESSION.number);
+    RecordBuilder.encode(
+            RecordBuilder.of("ID", ID).with("Node", "_Agentless").with("Behavior", "release"))
+        .writeTo(file);
+    file.write(RecordType.KEY.number);
+    RecordBuilder.encode(RecordBuilder.of("Key", "lock").with("Session", ID)).writeTo(file);
+    file.write(RecordType.QUERY.number);
+    RecordBuilder.encode(RecordBuilder.of("ID", ID).with("Session", ID)).writeTo(file);
+
+    ConversionReport report = restore(file.toByteArray());
+
+    assertThat(report.lostProtections()).hasSize(2).allMatch(line -> line.contains("is reserved"));
+    assertThat(report.included()).containsOnlyKeys("keys");
+    assertThat(store.snapshot().rows(KvTable.TABLE).toList())
+        .singleElement()
+        .matches(key -> key.session().isEmpty());
   }
 
   private byte[] export() throws IOException {
