@@ -1,6 +1,7 @@
 // Runs all browser tests in one process. Those with large data come last, because it would slow down the others.
 import { after, before, describe } from "node:test";
 import { accessControlTests } from "./access-control.js";
+import { agentlessTests } from "./agentless.js";
 import { clusterTests } from "./cluster.js";
 import { healthTests } from "./health.js";
 import { identityTests } from "./identity.js";
@@ -31,5 +32,6 @@ describe("web interface", () => {
   describe("operator", operatorTests);
   describe("outage", outageTests);
   describe("every page", shellTests);
+  describe("agentless", agentlessTests); // leaves the virtual node behind
   describe("scale", scaleTests);
 });

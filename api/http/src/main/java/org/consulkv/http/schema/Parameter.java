@@ -168,6 +168,8 @@ public enum Parameter {
       "Removes the checks of the service that the request does not contain."),
   ROLE("role", STRING, "Only those with the role of this id."),
   SEARCH("search", STRING, "Only keys that contain this text."),
+  SEARCH_INSTANCES(
+      "search", STRING, "Only instances whose ID, name, address or tags contain this text."),
   SECONDS("seconds", INT, "The length of the recording, from 1 to 300."),
   SEGMENT("segment", STRING, "The network segment. Only the default one exists."),
   SEPARATOR(

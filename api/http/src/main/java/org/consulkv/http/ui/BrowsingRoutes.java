@@ -17,6 +17,7 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.discovery.overview.AgentlessPage;
 import org.consulkv.server.discovery.overview.HealthSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
 import org.consulkv.server.discovery.overview.RuleReports;
@@ -36,6 +37,8 @@ import org.consulkv.state.kv.Key;
 public record BrowsingRoutes(ReadHandler reading) {
   private static final ResponseFormat<HealthSummary> HEALTH = new Compact<>(HealthSummary.JSON);
   private static final ResponseFormat<TroubledChecks> CHECKS = new Compact<>(TroubledChecks.JSON);
+  private static final ResponseFormat<AgentlessPage.Rows> AGENTLESS =
+      new Compact<>(AgentlessPage.Rows.JSON);
   private static final ResponseFormat<KeyHealthSummary.Page> KEY_HEALTH =
       new Compact<>(KeyHealthSummary.Page.JSON);
   private static final ResponseFormat<FolderPage.Rows> FOLDER = new Compact<>(FolderPage.Rows.JSON);
@@ -76,6 +79,11 @@ public record BrowsingRoutes(ReadHandler reading) {
         .onBlockingGet(
             Guard.FILTERED, request -> reading.answer(request, new TroubledChecks.Find(), CHECKS))
         .describe("uiListChecks", "List the checks that fail or are flapping", ApiType.OBJECT);
+    routes
+        .at("/v1/internal/ui/agentless")
+        .onBlockingGet(Guard.FILTERED, this::agentless)
+        .describe("uiListAgentless", "Read a page of the agentless instances", ApiType.OBJECT)
+        .takes(Parameter.OFFSET, Parameter.SEARCH_INSTANCES);
     // Named so that an entry of block_endpoints for folders also hides these keys.
     routes
         .at("/v1/internal/ui/folder-health")
@@ -128,19 +136,31 @@ public record BrowsingRoutes(ReadHandler reading) {
     reading.answer(request, read, KEY_HEALTH);
   }
 
-  private void folder(ApiRequest request) {
+  private void agentless(ApiRequest request) {
     QueryString query = request.query();
+    reading.answer(
+        request,
+        new AgentlessPage(query.first(Parameter.SEARCH_INSTANCES), offset(query)),
+        AGENTLESS);
+  }
+
+  private static long offset(QueryString query) {
     String offset = query.value(Parameter.OFFSET).orElse("0");
     if (!offset.matches("[0-9]{1,18}")) {
       throw ApiRequest.badRequest("Invalid offset: must be a number that is not negative");
     }
+    return Long.parseLong(offset);
+  }
+
+  private void folder(ApiRequest request) {
+    QueryString query = request.query();
     var page =
         new FolderPage(
             prefix(request),
             query.first(Parameter.SEARCH),
             query.has(Parameter.VALUES),
             query.has(Parameter.FAILING),
-            Long.parseLong(offset));
+            offset(query));
     reading.answer(request, page, FOLDER);
   }
 

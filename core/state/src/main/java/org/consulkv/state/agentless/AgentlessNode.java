@@ -18,7 +18,7 @@ import org.consulkv.state.radix.WatchSet;
 /// @param probeBytes the memory that the probes of all its checks need on the leader
 
 public record AgentlessNode(long probeBytes, long index) {
-  public static final String NAME = "_agentless";
+  public static final String NAME = Node.AGENTLESS;
 
   private static final Index<AgentlessNode, String> ID =
       Index.unique("id", _ -> NAME, Index::nameKey);

@@ -21,6 +21,9 @@ public record Node(
     Locality locality,
     long createIndex,
     long modifyIndex) {
+  /// The name of the virtual node; see `state.agentless.AgentlessNode`.
+  public static final String AGENTLESS = "_agentless";
+
   public Node {
     taggedAddresses = ImmutableCopies.ordered(taggedAddresses);
     meta = ImmutableCopies.ordered(meta);

@@ -18,6 +18,7 @@ import org.consulkv.base.text.FoldedName;
 public final class ServiceDigest {
   private final String name;
   private final int instances;
+  private final int agentless;
   private final Map<String, SortedSet<String>> tags;
   private final Map<Kind, Integer> kinds;
   private final Set<String> destinations;
@@ -30,6 +31,7 @@ public final class ServiceDigest {
   ServiceDigest(List<Service> all) {
     name = all.getFirst().name();
     instances = all.size();
+    agentless = (int) all.stream().filter(it -> FoldedName.same(it.node(), Node.AGENTLESS)).count();
     Map<String, SortedSet<String>> bySpelling = new TreeMap<>();
     Map<Kind, Integer> counts = new HashMap<>();
     Set<String> proxied = new TreeSet<>();
@@ -63,6 +65,11 @@ public final class ServiceDigest {
 
   public int instances() {
     return instances;
+  }
+
+  /// How many of its instances are on the node [Node#AGENTLESS].
+  public int agentless() {
+    return agentless;
   }
 
   Map<Kind, Integer> kinds() {

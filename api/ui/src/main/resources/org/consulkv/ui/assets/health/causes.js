@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { elapsed } from "../components/widgets.js";
 import { count, number } from "../core/format.js";
 import { link } from "../core/router.js";
+import { isVirtual } from "./agentless.js";
 import { checkName, isMaintenance, kindOf, notes, output, statusMark } from "./checks.js";
 import { statusOf } from "./health.js";
 import { instanceLink } from "./links.js";
@@ -91,7 +92,7 @@ export function serviceCauses({ Name, Own, Nodes, Condition, Sidecars }) {
   const placeOf = (failures) => {
     const [{ ServiceName, Node, ServiceID = "" }] = failures;
     const instances = new Set(failures.map((it) => `${it.Node} ${it.ServiceID}`)).size;
-    const where = html`<a href=${instanceLink(ServiceName, Node, ServiceID)}>${Node}</a>`;
+    const where = html`<a href=${instanceLink(ServiceName, Node, ServiceID)}>${isVirtual(Node) ? ServiceID : Node}</a>`;
     const part = ServiceName !== Name && Sidecars?.includes(ServiceName) ? "of the sidecar " : "";
     return html`${part}on ${instances > 1 ? count(instances, "instance") : where}`;
   };

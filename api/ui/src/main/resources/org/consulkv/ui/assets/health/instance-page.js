@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { copyButton } from "../components/copy.js";
 import { badge, facts, heading, tags } from "../components/widgets.js";
 import { link } from "../core/router.js";
+import { agentlessNotice, deregisterButton, isVirtual, nodeLink } from "./agentless.js";
 import { checkCards } from "./check-cards.js";
 import { isMaintenance } from "./checks.js";
 import { addressOf } from "./health.js";
@@ -25,19 +26,21 @@ export function instancePage(view, row, all) {
   const { Node, Service, Checks } = row;
   const maintenance = Checks.filter(isMaintenance);
   const isLast = isAvailable(row) && all.filter(isAvailable).length === 1;
-  const actions = maintenanceButton(view, {
-    node: Node.Node,
-    service: Service,
-    isOn: maintenance.some((check) => check.ServiceID === Service.ID),
-    warning: isLast && `This is the last available instance of ${Service.Service}.`,
-  });
+  const isAgentless = isVirtual(Node.Node, Node.Address);
+  const warning = isLast && `This is the last available instance of ${Service.Service}.`;
+  const isOn = maintenance.some((check) => check.ServiceID === Service.ID);
+  const actions = [
+    maintenanceButton(view, { node: Node.Node, service: Service, isOn, warning }),
+    isAgentless ? deregisterButton(view, Service, warning) : nothing,
+  ];
   const address = addressOf(Service, Node.Address);
   return html`
     ${heading(html`${Service.ID} ${badge(row.State)}`, { above: instanceCrumbs(Service.Service), actions })}
     ${maintenance.map((check) => maintenanceNotice(check, ownerOf(check, row)))}
+    ${isAgentless ? agentlessNotice(explanation(row)) : nothing}
     <div class="card stack">
       ${facts({
-        Node: html`<a href=${link("nodes", Node.Node)}>${Node.Node}</a>`,
+        Node: nodeLink(Node.Node, Node.Address),
         Address: html`<code>${address}</code> ${copyButton("address", address)}`,
         Ports: Service.Ports
           ? tags(
@@ -59,6 +62,14 @@ export function instancePage(view, row, all) {
     )}
   `;
 }
+
+/** @param {InstanceRow} row of an agentless instance */
+const explanation = ({ Checks }) =>
+  `This instance is registered with the cluster instead of an agent. ${
+    Checks.every(isMaintenance)
+      ? "It has no checks, so it stays listed until it is deregistered."
+      : "The leader runs its checks, and any agent can pass on its heartbeats."
+  }`;
 
 /** @param {import("./types.js").Locality} [place] */
 export const locality = (place) => [place?.Region, place?.Zone].filter(Boolean).join(", ");

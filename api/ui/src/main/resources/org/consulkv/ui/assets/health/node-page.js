@@ -7,6 +7,7 @@ import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
+import { isVirtual } from "./agentless.js";
 import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
 import { conditionBadge } from "./conditions.js";
@@ -17,6 +18,7 @@ import { ADDRESS_COLUMN, INSTANCE_COLUMNS, countsOf, placeIn, searchTexts, withS
 import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
 import "./node-sessions.js";
 import { nodeCondition } from "./summary.js";
+import { AgentlessQuery, virtualNodePage } from "./virtual-node.js";
 
 /** @import { DetailedCheck, InstanceRow, NodeDetails } from "./types.js" */
 
@@ -34,7 +36,14 @@ const COLUMNS = [
 
 /** One node with its service instances, checks and sessions. */
 export default class NodePage extends View {
+  #agentless = new AgentlessQuery();
+
   render() {
+    const virtual = isVirtual(this.path) ? this.#agentless.watch(this) : undefined;
+    if (virtual?.data?.Exists) return virtualNodePage(virtual.data, COLUMNS, crumbs());
+    if (virtual && virtual.data === undefined) {
+      return html`${heading(this.path, { above: crumbs() })} ${loaded(virtual, () => nothing)}`;
+    }
     const name = encodePath(this.path);
     const node = this.watch({ path: `internal/ui/node/${name}`, params: ANY_SERVER });
     const checks = this.watch({ path: `health/node/${name}`, params: { ...ANY_SERVER, details: "" } });

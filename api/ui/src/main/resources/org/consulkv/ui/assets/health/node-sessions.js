@@ -1,10 +1,11 @@
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { filterField, pagedTable } from "../components/lists.js";
 import { empty, loaded, tags } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, param } from "../core/router.js";
 import { View } from "../core/view.js";
+import { isVirtual } from "./agentless.js";
 import { effectOnKeys, lockDelay, openEndSession } from "./sessions.js";
 
 /** @import { Session } from "./sessions.js" */
@@ -41,7 +42,11 @@ class NodeSessions extends View {
     return loaded(sessions, (/** @type {Session[]} */ all) => {
       if (all.length === 0) return empty("No sessions", needs);
       const shown = all.filter(({ Name, ID }) => matches(param("search"), [Name, ID]));
-      return html`<div class="row">${filterField("Search names and IDs")}</div>
+      const lifetime = html`<p class="muted">
+        These sessions belong to no agent. Only their TTL, their checks or a request ends them.
+      </p>`;
+      return html`${isVirtual(this.path) ? lifetime : nothing}
+        <div class="row">${filterField("Search names and IDs")}</div>
         ${shown.length > 0 ? pagedTable(shown, ({ ID }) => ID, columns) : empty("No session matches")}`;
     });
   }

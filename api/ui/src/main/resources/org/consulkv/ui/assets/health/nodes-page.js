@@ -4,6 +4,7 @@ import { empty, heading, loaded } from "../components/widgets.js";
 import { matches } from "../core/format.js";
 import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
+import { isVirtual, virtualTag } from "./agentless.js";
 import { nodeCauses } from "./causes.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
 import { READ_NODES } from "./health.js";
@@ -13,13 +14,25 @@ import { availableShare, rank, total, watchSummary } from "./summary.js";
 
 /** @type {import("../components/lists.js").Column<NodeRow>[]} */
 const COLUMNS = [
-  { title: "Status", style: "narrow", cell: conditionBadge, sortBy: rank },
+  {
+    title: "Status",
+    style: "narrow",
+    cell: (row) => (isVirtual(row.Name, row.Address) ? virtualTag() : conditionBadge(row)),
+    sortBy: rank,
+  },
   {
     title: "Node",
     cell: (row) => html`<a href=${link("nodes", row.Name)}>${row.Name}</a>`,
     sortBy: (row) => row.Name,
   },
-  { title: "Address", cell: (row) => html`<code>${row.Address}</code>`, sortBy: (row) => row.Address },
+  {
+    title: "Address",
+    cell: (row) =>
+      isVirtual(row.Name, row.Address)
+        ? html`<span class="muted">not a machine</span>`
+        : html`<code>${row.Address}</code>`,
+    sortBy: (row) => row.Address,
+  },
   { title: "Cause", style: "wide", cell: nodeCauses },
   {
     title: "Available",

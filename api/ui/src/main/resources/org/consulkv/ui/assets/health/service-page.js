@@ -8,6 +8,7 @@ import { encodePath, link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import "../identity/service-graph.js";
+import { nodeLink } from "./agentless.js";
 import { checkList } from "./checks.js";
 import { conditionBadge } from "./conditions.js";
 import { ANY_SERVER, READ_NODES } from "./health.js";
@@ -33,7 +34,7 @@ const COLUMNS = [
   {
     title: "Node",
     sortBy: (row) => row.Node.Node,
-    cell: ({ Node }) => html`<a href=${link("nodes", Node.Node)}>${Node.Node}</a>`,
+    cell: ({ Node }) => nodeLink(Node.Node, Node.Address),
   },
   ADDRESS_COLUMN,
   { title: "Checks", style: "wide", cell: (row) => checkList(row.Checks, placeIn(row)) },

@@ -2,6 +2,7 @@
 
 import { compare } from "../components/lists.js";
 
+import { isVirtual } from "./agentless.js";
 import { isMaintenance } from "./checks.js";
 import { ANY_SERVER, statusOf, worstFirst } from "./health.js";
 import { LOST, watchLostServers } from "./lost-servers.js";
@@ -101,7 +102,8 @@ function parse(text) {
   for (const node of Nodes) {
     const failures = failuresAt(node.Failures);
     Object.assign(node, { Failures: failures, Own: failures.filter((check) => !check.ServiceID), Affected: [] });
-    node.Condition = nodeCondition(node);
+    // The failures of unrelated instances say nothing about the virtual node.
+    node.Condition = isVirtual(node.Name, node.Address) ? "healthy" : nodeCondition(node);
   }
   for (const service of Services) {
     service.Own = failuresAt(service.Failures).filter((check) => check.ServiceID);

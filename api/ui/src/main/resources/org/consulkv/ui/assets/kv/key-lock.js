@@ -2,8 +2,8 @@ import { html, nothing } from "lit";
 import { icon } from "../components/icons.js";
 import { facts, readOnlyNote } from "../components/widgets.js";
 import { rule } from "../core/api.js";
-import { link } from "../core/router.js";
 import { View } from "../core/view.js";
+import { nodeLink } from "../health/agentless.js";
 import { effectOnKeys, openEndSession } from "../health/sessions.js";
 
 /** @import { Session } from "../health/sessions.js" */
@@ -29,7 +29,7 @@ class KeyLock extends View {
         ${session ? this.#action(session) : nothing}
       </div>
       ${facts({
-        Node: session && html`<a href=${link("nodes", session.Node)}>${session.Node}</a>`,
+        Node: session && nodeLink(session.Node),
         "Session TTL": session?.TTL,
         "When it ends": session && `The key is ${effectOnKeys(session)}`,
         Session: html`<code>${this.session}</code>`,

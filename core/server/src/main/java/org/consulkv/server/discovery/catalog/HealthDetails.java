@@ -40,6 +40,19 @@ public final class HealthDetails {
 
     public static final Selectors<DetailedHealth> SELECTORS = Selectors.of(JSON);
 
+    /// The result does not refer to the snapshot, which a slow client would keep in memory.
+    public static List<DetailedHealth> of(Snapshot snapshot, List<Health> instances) {
+      IdentityHashMap<Check, StatusHistory> all = new IdentityHashMap<>();
+      for (Health instance : instances) {
+        for (Check check : instance.checks()) {
+          all.computeIfAbsent(check, _ -> CheckHistory.of(snapshot, check));
+        }
+      }
+      Function<Check, StatusHistory> histories =
+          check -> all.getOrDefault(check, StatusHistory.EMPTY);
+      return instances.stream().map(instance -> new DetailedHealth(instance, histories)).toList();
+    }
+
     private List<DetailedCheck> checks() {
       return health.checks().stream()
           .map(check -> new DetailedCheck(check, histories.apply(check)))
@@ -78,20 +91,9 @@ public final class HealthDetails {
       implements CatalogRead<List<DetailedHealth>> {
     @Override
     public Indexed<List<DetailedHealth>> evaluate(ReadContext context) {
-      return plain.evaluate(context).map(found -> selected.of(detailed(context.snapshot(), found)));
-    }
-
-    /// The result does not refer to the snapshot, which a slow client would keep in memory.
-    private static List<DetailedHealth> detailed(Snapshot snapshot, List<Health> instances) {
-      IdentityHashMap<Check, StatusHistory> all = new IdentityHashMap<>();
-      for (Health instance : instances) {
-        for (Check check : instance.checks()) {
-          all.computeIfAbsent(check, _ -> CheckHistory.of(snapshot, check));
-        }
-      }
-      Function<Check, StatusHistory> histories =
-          check -> all.getOrDefault(check, StatusHistory.EMPTY);
-      return instances.stream().map(instance -> new DetailedHealth(instance, histories)).toList();
+      return plain
+          .evaluate(context)
+          .map(found -> selected.of(DetailedHealth.of(context.snapshot(), found)));
     }
 
     @Override

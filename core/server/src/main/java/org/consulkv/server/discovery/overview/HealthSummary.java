@@ -31,6 +31,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.state.Index;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
@@ -47,7 +48,8 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// A brief summary lists only the nodes with failing checks. It takes the numbers of instances from
 /// [ServiceDigest]s, and visits only instances that fail, are proxies or have some. For a caller
-/// that may not read all nodes it has to visit all.
+/// that may not read all nodes it has to visit all. On a listed node it visits all instances,
+/// because checks of the node affect them, but on the virtual node only those that fail.
 ///
 /// A sidecar is a proxy on the node of the instance that it serves. It has no row of its own, and
 /// its checks count for that instance. Any other proxy is a service like the others.
@@ -272,6 +274,7 @@ public final class HealthSummary {
     Set<String> proxied = new HashSet<>();
     all.forEach(service -> proxied.addAll(service.destinations()));
     List<Service> ofMesh = new ArrayList<>();
+    NodeRow virtual = AgentlessNode.of(state).isPresent() ? nodes.get(AgentlessNode.NAME) : null;
     for (ServiceDigest service : all) {
       String name = FoldedName.fold(service.name());
       if (proxied.contains(name) || !service.destinations().isEmpty()) {
@@ -281,20 +284,38 @@ public final class HealthSummary {
         service.tags().values().forEach(row.tags::addAll);
         row.instances.passing = service.instances();
         services.put(name, row);
+        if (virtual != null && service.agentless() > 0) {
+          row.nodes.add(virtual.position);
+          virtual.instances.passing += service.agentless();
+        }
         state.visit(ROW_WEIGHT + (long) ELEMENT_WEIGHT * row.tags.size());
       }
     }
-    for (String node : nodes.keySet()) {
-      for (Service instance :
-          state.prefix(CatalogTables.SERVICE_ID, Index.nameKey(node), WatchSet.NONE).toList()) {
+    for (NodeRow node : nodes.values()) {
+      boolean isVirtual = node.equals(virtual);
+      for (Service instance : isVirtual ? failingOn(state, node) : allOn(state, node)) {
         ServiceRow row = services.get(FoldedName.fold(instance.name()));
         if (row != null) {
           row.instances.passing--;
+          node.instances.passing -= isVirtual ? 1 : 0;
           state.visit(add(instance, List.of()));
         }
       }
     }
     addServices(state, ofMesh);
+  }
+
+  private static List<Service> allOn(Snapshot state, NodeRow row) {
+    return state
+        .prefix(CatalogTables.SERVICE_ID, Index.nameKey(row.node.name()), WatchSet.NONE)
+        .toList();
+  }
+
+  private static List<Service> failingOn(Snapshot state, NodeRow row) {
+    return row.failures.keySet().stream()
+        .map(id -> new CatalogTables.NodeScopedId(row.node.name(), id))
+        .flatMap(id -> state.first(CatalogTables.SERVICE_ID, id, WatchSet.NONE).stream())
+        .toList();
   }
 
   private void addServices(Snapshot state, List<Service> all) {

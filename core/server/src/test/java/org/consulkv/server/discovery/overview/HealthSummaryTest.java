@@ -10,9 +10,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
@@ -20,6 +22,10 @@ import org.consulkv.server.engine.permission.Rule;
 import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.EnvoySettings;
@@ -28,6 +34,7 @@ import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
@@ -124,16 +131,16 @@ class HealthSummaryTest {
   void aBriefSummaryDiffersOnlyInTheNodesThatItLists(Gen gen) {
     List<String> statuses = List.of(Check.PASSING, Check.PASSING, Check.WARNING, Check.CRITICAL);
     for (int step = 0; step < 25; step++) {
-      String node = "n" + gen.below(6);
+      String node = gen.onceIn(3) ? AgentlessNode.NAME : "n" + gen.below(6);
       String id = "id" + gen.below(3);
       Service service =
-          gen.onceIn(8)
+          gen.onceIn(8) && !AgentlessNode.hasName(node)
               ? proxy("web", gen.onceIn(2) ? id : "").toBuilder().node(node).build()
               : Service.of(node, id, gen.oneOf(List.of("web", "db", "mail")), 1).toBuilder()
                   .tags(List.of("t" + gen.below(5)))
                   .build();
       register(step + 1, service, gen.onceIn(3) ? gen.oneOf(statuses) : Check.PASSING, "");
-      if (gen.onceIn(10)) {
+      if (gen.onceIn(10) && !AgentlessNode.hasName(node)) {
         register(step + 1, Optional.empty(), Check.of(node, "own", "own", gen.oneOf(statuses)));
       }
       Authorizer allNodes =
@@ -205,6 +212,23 @@ class HealthSummaryTest {
         .contains("\"NodeCount\":30000", "\"Passing\":3000", "\"ChangesTruncated\":true");
   }
 
+  @Test
+  @IntegrationTier
+  void aBriefSummaryVisitsOnlyTheFailingInstancesOfTheVirtualNode() {
+    int instances = 30_000;
+    for (int at = 0; at < instances; at++) {
+      String status = at >= instances - 600 ? Check.CRITICAL : Check.PASSING;
+      register(1 + at, Service.of(AgentlessNode.NAME, "id" + at, "s" + at % 10, 1), status, "");
+    }
+    var _ = new HealthSummary(catalog.snapshot(), Authorizer.UNRESTRICTED, catalog.digests(), true);
+    Snapshot state = catalog.snapshot().metered(new RowMeter(2 * instances));
+
+    var summary = new HealthSummary(state, Authorizer.UNRESTRICTED, catalog.digests(), true);
+
+    assertThat(new String(HealthSummary.JSON.bytes(summary), UTF_8))
+        .contains("\"Passing\":29400,\"Warning\":0,\"Critical\":600", "\"Passing\":2940,");
+  }
+
   private static Authorizer reading(String node, String service) {
     return Authorizer.of(
         List.of(
@@ -224,6 +248,10 @@ class HealthSummaryTest {
 
   private void register(long millis, Service service, String status, String output) {
     String id = service.id();
+    if (AgentlessNode.hasName(service.node())) {
+      registerAgentless(millis, service, status);
+      return;
+    }
     var none = Check.Definition.NONE;
     register(
         millis,
@@ -237,6 +265,19 @@ class HealthSummaryTest {
     var register = new Register(node, false, service, List.of(check));
     catalog.apply(
         List.of(CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
+  }
+
+  private void registerAgentless(long millis, Service service, String status) {
+    var own = new OwnCheck(OwnCheck.SERVERS, "ttl", "", Bytes.EMPTY, Duration.ofHours(1), status);
+    var check =
+        new AgentlessCheck.Definition(
+            service.id(), "c", "", service.id(), "", "", own, Duration.ZERO, 0);
+    var register =
+        new AgentlessCommand.Register("dc1", Optional.of(service), List.of(check), true, 0);
+    catalog.apply(
+        List.of(
+            CommandCodec.encode(new Command.RaiseVersion(StateVersion.AGENTLESS)),
+            CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
   }
 
   private String summary(Authorizer caller) {
