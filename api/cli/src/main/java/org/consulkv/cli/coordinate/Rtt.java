@@ -14,6 +14,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.services.Placement;
 
 /// `consul rtt`.
 public final class Rtt extends ClientCommand {
@@ -75,6 +76,10 @@ public final class Rtt extends ClientCommand {
       if (entry.text("Node").equals(name)) {
         return Coordinate.of(entry.object("Coord"));
       }
+    }
+    if (name.equals(Placement.NODE)) {
+      throw new CommandError(
+          "The node _agentless is virtual: it is not a machine, and has no coordinate");
     }
     throw missing(name);
   }

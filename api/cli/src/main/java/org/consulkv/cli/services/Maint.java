@@ -21,6 +21,10 @@ public final class Maint extends ClientCommand {
   private static final String NODE_CHECK = "_node_maintenance";
   private static final String SERVICE_CHECK = "_service_maintenance:";
 
+  // Filters, because the virtual node may have all instances of a datacenter.
+  private static final String NO_SERVICE = "ID == \"\"";
+  private static final String IN_MAINTENANCE = "CheckID contains \"_maintenance\"";
+
   private final Flag agentless =
       Placement.declare(flags, "Applies to agentless instances, through any agent");
   private final Flag disable = flags.toggle("disable", "Disables maintenance mode");
@@ -120,7 +124,8 @@ public final class Maint extends ClientCommand {
         placement == Placement.AGENTLESS
             ? Placement.NODE
             : client.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
-    JsonObject checks = placement.read(client.get("/v1/agent/checks"));
+    JsonObject checks =
+        placement.read(client.get("/v1/agent/checks").param("filter", IN_MAINTENANCE));
     List<JsonObject> found = new ArrayList<>();
     for (String id : checks.names()) {
       JsonObject check = checks.object(id);
@@ -132,12 +137,13 @@ public final class Maint extends ClientCommand {
 
   private int showNode(Client client, Terminal terminal) {
     String name = PercentEncoding.segment(node.text());
-    if (!(client.get("/v1/catalog/node/" + name).sendOk().json() instanceof JsonObject found)) {
+    Request lookup = client.get("/v1/catalog/node/" + name).param("filter", NO_SERVICE);
+    if (!(lookup.sendOk().json() instanceof JsonObject found)) {
       return terminal.fail(
           "Node " + Quoting.go(node.text()) + " does not exist, or the token may not read it");
     }
     String path = "/v1/health/node/" + PercentEncoding.segment(found.object("Node").text("Node"));
-    return print(client.get(path).sendOk().objects(), terminal);
+    return print(client.get(path).param("filter", IN_MAINTENANCE).sendOk().objects(), terminal);
   }
 
   /// Prints those of the checks that stand for maintenance mode.

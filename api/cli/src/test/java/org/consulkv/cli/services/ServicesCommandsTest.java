@@ -99,7 +99,9 @@ class ServicesCommandsTest {
     agent
         .on("PUT /v1/agent/maintenance?enable=true&reason=disks", 200, "")
         .on("GET /v1/agent/self", 200, "{\"Config\":{\"NodeName\":\"n\"}}")
-        .on("GET /v1/agent/checks", 200, "{\"_node_maintenance\":{\"Notes\":\"disks\"}}");
+        .on(
+            "GET /v1/agent/checks?filter=CheckID+contains+%22_maintenance%22",
+            200, "{\"_node_maintenance\":{\"Notes\":\"disks\"}}");
     assertThat(shell.run("maint", "-enable", "-reason=disks")).isZero();
     assertThat(shell.out()).isEqualTo("Node maintenance is now enabled\n");
     assertThat(shell.run("maint")).isZero();

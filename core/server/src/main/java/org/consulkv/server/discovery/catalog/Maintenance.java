@@ -12,6 +12,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
@@ -121,6 +122,14 @@ public final class Maintenance {
     public CompletableFuture<Void> run(Context context) {
       Snapshot state = context.snapshot();
       Node row = requireNode(state);
+      if (serviceId.isEmpty() && AgentlessNode.is(state, node)) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            "The node "
+                + AgentlessNode.NAME
+                + " is virtual and has no maintenance mode; name one of its instances as the"
+                + " service");
+      }
       Service service =
           serviceId.isEmpty()
               ? null
