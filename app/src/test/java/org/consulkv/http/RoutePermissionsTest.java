@@ -133,6 +133,7 @@ class RoutePermissionsTest {
           Map.entry("/v1/event", "event"),
           Map.entry("/v1/health", "service"),
           Map.entry("/v1/internal", "operator"),
+          Map.entry("/v1/internal/agent-conflicts", "agent"),
           Map.entry("/v1/internal/ui", "service"),
           Map.entry("/v1/internal/ui/catalog-overview", "operator"),
           Map.entry("/v1/internal/ui/check-rules", "acl"),

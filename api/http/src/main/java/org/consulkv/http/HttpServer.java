@@ -29,6 +29,7 @@ import org.consulkv.http.agent.MetricsStreamRoute;
 import org.consulkv.http.agent.MonitorRoute;
 import org.consulkv.http.agent.RegistryChoice;
 import org.consulkv.http.agent.ServiceRoutes;
+import org.consulkv.http.agent.diagnostics.ConflictRoutes;
 import org.consulkv.http.agent.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.agent.diagnostics.DoctorRoutes;
 import org.consulkv.http.cluster.doctor.FindingsRoute;
@@ -325,6 +326,7 @@ public final class HttpServer implements AutoCloseable {
             () -> agent.config().process().enableDebug(), WorkerThreads.of("diagnostics", 8))
         .addTo(routes);
     new DoctorRoutes(agent.diagnostics()).addTo(routes);
+    new ConflictRoutes(reading, agent.registrations().replacements()).addTo(routes);
 
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);

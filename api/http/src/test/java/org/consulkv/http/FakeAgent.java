@@ -294,7 +294,8 @@ final class FakeAgent implements Agent {
             List.of(),
             "",
             List.of(),
-            0);
+            0,
+            false);
     return new Diagnostics() {
       @Override
       public String loading() {

@@ -32,6 +32,8 @@ import org.consulkv.registry.local.SavedJson.Heartbeat;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.MeshValidator;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
+import org.consulkv.server.discovery.conflict.Replacement;
+import org.consulkv.server.discovery.conflict.Replacements;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.Check;
@@ -55,6 +57,7 @@ public final class Registrations {
   private final @Nullable RegistrationFiles files;
   private final @Nullable HeartbeatStore heartbeats;
 
+  private final Replacements replacements;
   private SidecarPorts sidecarPorts = SidecarPorts.DEFAULT;
   private ProxyDefaults defaults = ProxyDefaults.NONE;
   private Runnable onProxy = () -> {};
@@ -76,6 +79,7 @@ public final class Registrations {
     this.state = state;
     this.runners = runners;
     this.settings = settings;
+    replacements = Replacements.ofAgent(clock);
     budget =
         new RegistrationBudget(
             state, new Account(HeapShare.REGISTRATIONS::bytes), settings.outputMaxSize());
@@ -161,8 +165,23 @@ public final class Registrations {
       }
     }
     List<LocalCheck> toRun = checks.stream().filter(this::isNew).toList();
+    Optional<Replacement> replacement =
+        origin == Origin.REMOTE ? replacementBy(registered) : Optional.empty();
     state.put(service, checks, replacesChecks).forEach(this::stop);
     toRun.forEach(this::run);
+    replacement.ifPresent(replacements::add);
+  }
+
+  private Optional<Replacement> replacementBy(Service next) {
+    List<Check> checks = state.checksOf(next.id()).stream().map(LocalCheck::check).toList();
+    return state
+        .service(next.id())
+        .flatMap(old -> Replacement.of(state.node(), old.service(), checks, next));
+  }
+
+  /// The passing instances that registrations through the API have replaced.
+  public Replacements replacements() {
+    return replacements;
   }
 
   /// Passes the new token of a service on to the checks that shared its old one.

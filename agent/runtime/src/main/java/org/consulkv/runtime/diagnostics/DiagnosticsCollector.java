@@ -223,7 +223,8 @@ public final class DiagnosticsCollector implements Diagnostics {
         server.map(this::conditions).orElse(List.of()),
         links.cluster().joinError(),
         ownFaults(),
-        refusedRegistrations.getAsInt());
+        refusedRegistrations.getAsInt(),
+        now.agentless().enabled());
   }
 
   /// Starts no second read while one hangs.

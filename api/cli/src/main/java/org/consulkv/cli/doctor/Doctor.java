@@ -45,11 +45,11 @@ public final class Doctor extends ClientCommand {
         """
         Examines the agent and all servers of its datacenter: leader, failure tolerance,
         ports, disks, memory, clocks, certificates, tokens, ACLs, encryption,
-        snapshots, failed members and releases. It works without a leader, and changes
-        no data.
+        snapshots, failed members, releases and conflicting registrations. It works
+        without a leader, and changes no data.
 
-        The token needs agent:read, node:read and operator:read. The report lists what
-        could not be examined, and why.
+        The token needs agent:read, node:read, service:read and operator:read. The
+        report lists what could not be examined, and why.
 
         The exit status is 0 if all is well, 2 if there are findings, and 1 if there are
         none but something could not be examined.

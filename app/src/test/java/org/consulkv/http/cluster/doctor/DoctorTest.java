@@ -47,6 +47,7 @@ class DoctorTest {
   private final JsonObject open = new JsonObject();
   private final JsonObject raft = new JsonObject();
   private final JsonObject upgrade = parse("{'StateVersion':3,'LatestVersion':3,'Finalized':true}");
+  private final JsonObject conflicts = new JsonObject();
   private String refusal = "refused";
   private String leader = "10.0.0.1:8300";
   private String out = "";
@@ -121,6 +122,10 @@ class DoctorTest {
   private int run(String... flags) {
     Map<String, Object> answers =
         Map.of(
+            "internal/conflicts",
+            conflicts,
+            "internal/agent-conflicts",
+            new JsonObject(),
             "agent/vitals",
             own,
             "internal/faults",
@@ -318,6 +323,32 @@ class DoctorTest {
         new Case(
             "warning upgrade-not-finalized the state has version 1, and all servers support 3",
             t -> t.upgrade.put("StateVersion", 1).put("Finalized", false).put("CanFinalize", true)),
+        new Case(
+            "warning service-id-contested web on n was replaced 2 times",
+            t ->
+                t.conflicts.put(
+                    "Contested", List.of(parse("{'Node':'n','ServiceID':'web','Count':2}")))),
+        new Case(
+            "warning instance-duplicated web at a:1 is on s1, s2",
+            t ->
+                t.conflicts.put(
+                    "Duplicates",
+                    List.of(parse("{'Service':'web','Address':'a:1','Nodes':['s1','s2']}")))),
+        new Case(
+            "warning agentless-differs enabled on s2, but not on s1, s3",
+            t -> t.server(1).put("Agentless", true)),
+        new Case(
+            "warning agentless-inactive c: the state has version 2, and the setting needs 3",
+            t -> {
+              t.own.put("Agentless", true);
+              t.upgrade.put("StateVersion", 2);
+            }),
+        new Case(
+            "warning agentless-inactive c: the leader runs an older release",
+            t -> {
+              t.own.put("Agentless", true);
+              t.refused.putAll(Map.of("operator/upgrade", 409, "internal/conflicts", 404));
+            }),
         new Case("warning not-persistent s1", t -> t.server(0).put("Disk", new JsonObject())),
         new Case(
             "warning no-recent-snapshot no server knows of a snapshot, and the leader has no",
@@ -393,6 +424,7 @@ class DoctorTest {
         new Case(
             "a snapshot succeeded after a failure",
             t -> t.server(1).object("Backups").put("ErrorMillis", NOW - DAY)),
+        new Case("only a client agent is agentless", t -> t.own.put("Agentless", true)),
         new Case("another server has no token for DNS", t -> t.server(1).put("DNSToken", "denied")),
         new Case(
             "a large disk",
@@ -552,7 +584,7 @@ class DoctorTest {
     }
     assertThat(run()).isEqualTo(2);
     assertThat(out).contains("- and 4990 more").doesNotContain("\u001b").hasSizeLessThan(1000);
-    assertThat(requests).hasSize(6);
+    assertThat(requests).hasSize(8);
   }
 
   @Test

@@ -98,7 +98,8 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("Conditions", CONDITION.list())
           .field("JoinError")
           .field("Faults")
-          .field("RefusedRegistrations");
+          .field("RefusedRegistrations")
+          .field("Agentless");
   private static final JsonMapping<ServerDiagnostics> SERVER =
       JsonMapping.of(ServerDiagnostics.class)
           .field("Node")

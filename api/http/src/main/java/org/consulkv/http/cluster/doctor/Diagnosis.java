@@ -83,6 +83,9 @@ final class Diagnosis {
     facts.health().ifPresent(this::health);
     clocks();
     snapshots();
+    var registrations = new RegistrationFindings(report);
+    registrations.conflicts(facts.conflicts());
+    registrations.setting(agents, facts.upgrade());
     for (Fact agent : agents) {
       String node = agent.text("Node");
       report.examined(node);

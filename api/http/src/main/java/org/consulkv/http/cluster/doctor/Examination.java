@@ -1,6 +1,7 @@
 package org.consulkv.http.cluster.doctor;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,13 +9,14 @@ import java.util.function.Function;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
-/// Collects facts with at most seven requests, whatever the size of the cluster, and lets
+/// Collects facts with at most nine requests, whatever the size of the cluster, and lets
 /// [Diagnosis] judge them. A request that fails leaves a gap in the report.
 ///
 /// Threading: confined to one thread, which blocks.
 final class Examination {
   private static final String OPERATOR_READ = "operator = \"read\"";
-  private static final String NODE_READ = "node_prefix \"\" { policy = \"read\" }";
+  static final String SERVICE_READ = "service_prefix \"\" { policy = \"read\" }";
+  static final String NODE_READ = "node_prefix \"\" { policy = \"read\" }";
   private static final String AGENT_READ = "agent_prefix \"\" { policy = \"read\" }";
   private static final String SERVERS =
       "the ports, disks, memory, certificates, settings and snapshots of the servers";
@@ -43,7 +45,9 @@ final class Examination {
   /// @param leader its address, or an empty text if the servers know none
   /// @param servers the elements of `/v1/operator/vitals`
   /// @param health autopilot's view
-  /// @param upgrade the response of `/v1/operator/upgrade`, which has the state version
+  /// @param upgrade the response of `/v1/operator/upgrade`, which has the state version. It has no
+  ///   fields if the leader runs an older release.
+  /// @param conflicts those of the agent and of the catalog
   /// @param peers the Raft group as a server sees it, if there is no leader and none was examined
   /// @param leaderError why the agent could not ask a server for the leader
   /// @param faults of an agent whose vitals could not be read
@@ -54,6 +58,7 @@ final class Examination {
       List<Fact> servers,
       Optional<Fact> health,
       Optional<Fact> upgrade,
+      List<Fact> conflicts,
       List<Fact> members,
       List<Fact> peers,
       String leaderError,
@@ -104,6 +109,7 @@ final class Examination {
             servers,
             health,
             upgrade.map(CompletableFuture::join).flatMap(this::upgrade),
+            conflicts(agent.isPresent(), health.isPresent()),
             members(agent, pool.join()),
             leader.equals(Optional.of("")) && servers.isEmpty() ? peers() : List.of(),
             status.status() >= 500
@@ -127,9 +133,27 @@ final class Examination {
   /// A refusal is not reported, because the report has its cause already: a missing permission, or
   /// servers that run an older release.
   private Optional<Fact> upgrade(Reply reply) {
-    return reply.status() == 403 || reply.status() == OLDER_SERVERS
-        ? Optional.empty()
-        : read("the state version", "", reply);
+    return switch (reply.status()) {
+      case 403 -> Optional.empty();
+      case OLDER_SERVERS -> Optional.of(Fact.NONE);
+      default -> read("the state version", "", reply);
+    };
+  }
+
+  /// Asks only where a request with the same permission has succeeded, so no gap is reported twice.
+  /// A leader of an older release does not have the route.
+  private List<Fact> conflicts(boolean ofAgent, boolean ofLeader) {
+    List<Reply> replies = new ArrayList<>();
+    if (ofAgent) {
+      replies.add(get("/v1/internal/agent-conflicts"));
+    }
+    if (ofLeader) {
+      replies.add(get("/v1/internal/conflicts"));
+    }
+    return replies.stream()
+        .filter(reply -> reply.status() != 404 && reply.status() != OLDER_SERVERS)
+        .flatMap(reply -> read(RegistrationFindings.CONFLICTS, "", reply).stream())
+        .toList();
   }
 
   private Reply get(String path) {
@@ -188,7 +212,7 @@ final class Examination {
     return Optional.empty();
   }
 
-  private static String adviceForToken(String rule) {
+  static String adviceForToken(String rule) {
     return "Pass a token with the rule "
         + rule
         + ": log in, or use -token-file or CONSUL_HTTP_TOKEN.";

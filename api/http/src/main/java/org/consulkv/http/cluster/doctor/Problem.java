@@ -184,6 +184,33 @@ enum Problem {
       The agent's log names them and the reason, with "sync blocked by ACLs" or "sync failed". If \
       their token was deleted, register them again with one that has service:write.\
       """),
+  SERVICE_ID_CONTESTED(
+      "Several programs register with one service ID, so only the last of them is listed",
+      """
+      Give each instance its own ID, for example with its host name or address in it. The IDs of \
+      agentless instances must be unique in the datacenter. With Spring Cloud Consul, set \
+      spring.cloud.consul.discovery.instance-id.\
+      """),
+  AGENTLESS_DIFFERS(
+      "Only some servers register services without an agent",
+      """
+      Behind a load balancer, heartbeats then fail on the others. Give agentless.enabled the same \
+      value on all servers, and do a rolling restart.\
+      """),
+  AGENTLESS_INACTIVE(
+      "agentless.enabled is not in effect yet, so registrations stay local",
+      """
+      Upgrade all servers, and run "consul operator upgrade finalize". Until then, send all \
+      requests for an instance to one agent, and not through a load balancer.\
+      """),
+  INSTANCE_DUPLICATED(
+      "An instance is registered on several servers, probably through a load balancer",
+      """
+      Each server keeps its own copy, and misses the heartbeats and the deregistration that go to \
+      another. Set agentless { enabled = true } on all servers, and let the programs register \
+      again; or give each program one agent. Remove a copy that remains on its server, with PUT \
+      /v1/agent/service/deregister/ID?agentless=false.\
+      """),
   DNS_TOKEN(
       "DNS finds no services, because its token may not read them",
       """

@@ -13,6 +13,7 @@ import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
 import org.consulkv.server.discovery.checks.ResultValidator;
 import org.consulkv.server.discovery.checks.ServerProbes;
+import org.consulkv.server.discovery.conflict.Replacements;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -162,13 +163,17 @@ public record AgentlessRegistration(
     context.caller().require(service.isPresent() ? needed : needed.concealingName());
     long probeLimit =
         hasProbes() ? context.capability(ServerProbes.class).bytesFor(AgentlessChecks.SOURCE) : 0;
+    CompletableFuture<Outcome> proposal =
+        context
+            .proposer()
+            .propose(
+                command(context.capability(VirtualNode.class).datacenter(), probeLimit),
+                context.caller().id(),
+                CommandProposer.NO_AUTHOR,
+                access.owners());
     return context
-        .proposer()
-        .propose(
-            command(context.capability(VirtualNode.class).datacenter(), probeLimit),
-            context.caller().id(),
-            CommandProposer.NO_AUTHOR,
-            access.owners());
+        .capability(Replacements.class)
+        .observe(state, AgentlessNode.NAME, service, proposal);
   }
 
   private AgentlessCommand command(String datacenter, long probeLimitBytes) {
