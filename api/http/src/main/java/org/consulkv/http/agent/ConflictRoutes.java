@@ -1,4 +1,4 @@
-package org.consulkv.http.agent.diagnostics;
+package org.consulkv.http.agent;
 
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
