@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// the members of the Raft group, and the servers in the pool that may join it.
 ///
 /// **A new cluster** gets the latest version that all its servers have announced. The leader calls
-/// nobody for this, so a silent server neither delays the cluster nor is locked out. No other
+/// no server for this, so a silent server neither delays the cluster nor is locked out. No other
 /// command enters the log before that version is applied, and the [ReadBarrier] admits no read. So
 /// no request sees an earlier version, and if the leader dies before it has logged the version, the
 /// next one still finds a new cluster.
