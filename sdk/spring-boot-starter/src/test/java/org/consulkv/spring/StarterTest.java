@@ -128,9 +128,10 @@ class StarterTest {
 
   @Test
   void registersWithTheClusterIfThePropertySaysSo(ConsulClient consul) {
-    try (var _ = start("consul-kv.registration.agentless=true")) {
+    try (var shop = start("consul-kv.registration.agentless=true")) {
       Await.until(() -> !consul.services().healthy("shop").isEmpty());
       assertThat(consul.request("GET", "/v1/catalog/service/shop", "")).contains("_agentless");
+      assertThat(call(shop, "shop")).isEqualTo("shop");
     }
     assertThat(consul.request("GET", "/v1/catalog/services", "")).doesNotContain("shop");
   }
