@@ -8,6 +8,7 @@ import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.junit.TestConsul;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 @ConsulTest
 @Timeout(60)
+@ProcessTier
 class AgentlessTest {
   @BeforeAll
   static void registerBeforeTheCheckpoint(ConsulClient consul) {
