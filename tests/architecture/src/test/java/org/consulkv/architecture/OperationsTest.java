@@ -56,6 +56,7 @@ class OperationsTest {
           entry(
               "runtime.server.CatchUpGate",
               "refuses the calls of agents until the server has caught up"),
+          entry("registry.keycheck.ServerChecks", "gives the leader its prober"),
           entry("runtime.server.ServerNode", "assembles a server from its store and its log"),
           entry(
               "mesh.identity.ServiceIdentities",
