@@ -347,7 +347,7 @@ class DoctorTest {
             "warning agentless-inactive c: the leader runs an older release",
             t -> {
               t.own.put("Agentless", true);
-              t.refused.putAll(Map.of("operator/upgrade", 409, "internal/conflicts", 404));
+              t.refused.put("operator/upgrade", 409);
             }),
         new Case("warning not-persistent s1", t -> t.server(0).put("Disk", new JsonObject())),
         new Case(
@@ -458,6 +458,16 @@ class DoctorTest {
     assertThat(out).contains("NOT EXAMINED: the ports", "operator = \"read\"", "is incomplete");
     own.put("DNSToken", "denied");
     assertThat(run()).isEqualTo(2);
+  }
+
+  @Test
+  void aFailedRequestForConflictsIsAGapUnlessTheServerIsOlder() {
+    refused.put("internal/conflicts", 500);
+    assertThat(run()).isOne();
+    assertThat(out).contains("NOT EXAMINED: conflicting registrations");
+
+    refusal = "this agent's release does not answer GET /v1/internal/conflicts for other agents";
+    assertThat(run()).isZero();
   }
 
   @Test

@@ -26,6 +26,11 @@ final class Examination {
       """
       The servers do not know this token. A restored cluster has the tokens of its snapshot.\
       """;
+
+  /// Part of the error of a server that does not have a forwarded route. Its status is not
+  /// specific.
+  private static final String UNKNOWN_ROUTE = "release does not answer";
+
   private static final int UNHEALTHY = 429;
   private static final int OLDER_SERVERS = 409;
 
@@ -141,7 +146,7 @@ final class Examination {
   }
 
   /// Asks only where a request with the same permission has succeeded, so no gap is reported twice.
-  /// A leader of an older release does not have the route.
+  /// An older server without the route is no gap either: the report names its release.
   private List<Fact> conflicts(boolean ofAgent, boolean ofLeader) {
     List<Reply> replies = new ArrayList<>();
     if (ofAgent) {
@@ -151,7 +156,7 @@ final class Examination {
       replies.add(get("/v1/internal/conflicts"));
     }
     return replies.stream()
-        .filter(reply -> reply.status() != 404 && reply.status() != OLDER_SERVERS)
+        .filter(reply -> reply.status() != 500 || !reply.body().contains(UNKNOWN_ROUTE))
         .flatMap(reply -> read(RegistrationFindings.CONFLICTS, "", reply).stream())
         .toList();
   }
