@@ -6,7 +6,7 @@ import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.discovery.agentless.CriticalInstanceReaper;
 import org.consulkv.server.discovery.agentless.VirtualNode;
-import org.consulkv.server.discovery.conflict.Replacements;
+import org.consulkv.server.discovery.conflict.CatalogReplacements;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.discovery.membership.AbsentMembers;
@@ -72,7 +72,7 @@ final class DiscoveryComponents {
         .provide(PreparedQueries.class, queries)
         .provide(Removals.class, removals)
         .provide(VirtualNode.class, virtualNode)
-        .provide(Replacements.class, Replacements.ofLeader(clock))
+        .provide(CatalogReplacements.class, new CatalogReplacements(clock))
         .provide(LeaderFences.class, new LeaderFences(() -> log.status().term(), random));
   }
 }

@@ -13,7 +13,7 @@ import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
 import org.consulkv.server.discovery.checks.ResultValidator;
 import org.consulkv.server.discovery.checks.ServerProbes;
-import org.consulkv.server.discovery.conflict.Replacements;
+import org.consulkv.server.discovery.conflict.CatalogReplacements;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -172,7 +172,7 @@ public record AgentlessRegistration(
                 CommandProposer.NO_AUTHOR,
                 access.owners());
     return context
-        .capability(Replacements.class)
+        .capability(CatalogReplacements.class)
         .observe(state, AgentlessNode.NAME, service, proposal);
   }
 

@@ -3,7 +3,7 @@ package org.consulkv.server.discovery.catalog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.server.discovery.conflict.Replacements;
+import org.consulkv.server.discovery.conflict.CatalogReplacements;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -91,7 +91,7 @@ public final class CatalogWrites {
               .propose(command, caller.id(), CommandProposer.NO_AUTHOR, access.owners());
       return request instanceof Register register
           ? context
-              .capability(Replacements.class)
+              .capability(CatalogReplacements.class)
               .observe(state, register.node().name(), register.service(), proposal)
           : proposal;
     }

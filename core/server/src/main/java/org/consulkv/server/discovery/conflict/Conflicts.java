@@ -74,7 +74,7 @@ public record Conflicts(List<Series> contested, List<Duplicate> duplicates, bool
   }
 
   /// Finds the conflicts in the catalog. Only the leader has seen the replacements, and only those
-  /// since it took over.
+  /// that it has written itself.
   public record Find() implements Read<Conflicts> {
     @Override
     public Placement placement() {
@@ -90,7 +90,7 @@ public record Conflicts(List<Series> contested, List<Duplicate> duplicates, bool
     public Indexed<Conflicts> evaluate(ReadContext context) {
       var found =
           new Conflicts(
-              context.capability(Replacements.class).contested(),
+              context.capability(CatalogReplacements.class).contested(),
               Duplicate.find(context.snapshot()).stream().limit(MAX_DUPLICATES).toList(),
               false);
       return new Indexed<>(context.snapshot().index(), found);

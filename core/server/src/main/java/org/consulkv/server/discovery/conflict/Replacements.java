@@ -3,18 +3,11 @@ package org.consulkv.server.discovery.conflict;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Clock;
-import org.consulkv.state.Outcome;
-import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessNode;
-import org.consulkv.state.agentless.AgentlessOutcome;
-import org.consulkv.state.catalog.CatalogOutcome;
-import org.consulkv.state.catalog.Service;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +55,7 @@ public final class Replacements {
   }
 
   /// For the catalog. It logs only agentless instances, because agents log their own.
-  public static Replacements ofLeader(Clock clock) {
+  static Replacements ofLeader(Clock clock) {
     return new Replacements(
         clock,
         series -> {
@@ -70,28 +63,6 @@ public final class Replacements {
             log(series);
           }
         });
-  }
-
-  /// Records the replacement that a proposed registration makes, if it is applied.
-  ///
-  /// @param before the state for which it was proposed
-  /// @return a future with the same outcome, which completes after the recording
-  public CompletableFuture<Outcome> observe(
-      StateView before,
-      String node,
-      Optional<Service> registered,
-      CompletableFuture<Outcome> proposal) {
-    Optional<Replacement> replacement =
-        registered.flatMap(next -> Replacement.inCatalog(before, node, next));
-    if (replacement.isEmpty()) {
-      return proposal;
-    }
-    return proposal.thenApply(outcome -> {
-      if (outcome.equals(CatalogOutcome.DONE) || outcome.equals(AgentlessOutcome.DONE)) {
-        add(replacement.get());
-      }
-      return outcome;
-    });
   }
 
   /// Records a replacement that has taken effect.
@@ -140,7 +111,7 @@ public final class Replacements {
   }
 
   /// The contested IDs, the most recently replaced first.
-  public synchronized List<Series> contested() {
+  synchronized List<Series> contested() {
     long now = clock.nanos();
     return contested.sequencedValues().reversed().stream()
         .filter(series -> !hasEnded(series, now))
