@@ -1,4 +1,5 @@
-# Runs all tiers of tests every night, the seeded tests with new seeds, and a new sample of the long fault tests.
+# Runs all tiers of tests every night, the Helm chart on a kubelet, the seeded tests with new seeds, and a new
+# sample of the long fault tests.
 name: nightly
 
 on:
@@ -23,6 +24,29 @@ jobs:
         with: { distribution: temurin, java-version: 25, cache: maven }
       # The output ends with the options that replay each failure.
       - run: tests/run seeds
+
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      # As in test.yml. The root of the runner's cgroups v2 delegates its controllers, and that of a container does not.
+      options: --privileged --init --volume /tmp --cgroupns=host --volume /lib/modules:/lib/modules:ro
+    env:
+      CONSUL_KUBERNETES_CGROUP: /sys/fs/cgroup
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates git kmod maven
+      - uses: actions/checkout@v4
+      - run: git config --global safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25 }
+      - uses: mamba-org/setup-micromamba@v2
+      - run: modprobe br_netfilter
+      - run: .ci/install kubernetes
+      - run: tests/run kubernetes
 
   long-faults:
     runs-on: ubuntu-24.04

@@ -27,9 +27,7 @@ import org.consulkv.testkit.machine.Programs;
 final class KubernetesControlPlane implements AutoCloseable {
   static final String CA = "certificate-authority: ca.pem";
 
-  /// The configuration of `kubectl` for an administrator.
-  final Path administrator;
-
+  private final Path administrator;
   private final Path folder;
   private final List<Process> processes = new ArrayList<>();
   private final int port = FreePort.next();
@@ -64,17 +62,7 @@ final class KubernetesControlPlane implements AutoCloseable {
         --service-account-signing-key-file=api-key.pem\
         """
             .formatted(etcd, port));
-    Await.until(
-        Duration.ofMinutes(2),
-        () -> send("GET", "/readyz", "").equals("200 ok"),
-        () -> send("GET", "/readyz", ""));
-  }
-
-  /// @param names separated by commas
-  void startControllers(String names) throws IOException {
-    start(
-        "kube-controller-manager --leader-elect=false --secure-port=0 --controllers=%s --kubeconfig=%s"
-            .formatted(names, administrator));
+    Await.until(Duration.ofMinutes(2), () -> readiness().equals("200 ok"), this::readiness);
   }
 
   /// Writes a configuration of `kubectl` with these further settings in YAML.
@@ -107,17 +95,12 @@ final class KubernetesControlPlane implements AutoCloseable {
     }
   }
 
-  /// Returns the status and body of a response, as `200 ok`, or the reason for having none.
-  ///
-  /// @param body in which `'` stands for `"`
-  String send(String method, String path, String body) {
+  /// Returns the status and body of the health endpoint, as `200 ok`, or the reason for having
+  /// none.
+  private String readiness() {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+        HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/readyz"))
             .header("Authorization", "Bearer admin-token")
-            .header(
-                "Content-Type",
-                method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
             .build();
     return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
         .thenApply(response -> response.statusCode() + " " + response.body().strip())

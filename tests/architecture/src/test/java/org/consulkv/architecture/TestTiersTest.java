@@ -22,8 +22,9 @@ class TestTiersTest {
   private static final Pattern TEST =
       Pattern.compile("@(Test|ParameterizedTest|SeededTest|RepeatedTest|TestFactory)\\b");
   private static final Pattern TIER =
-      Pattern.compile("@(ProcessTier|ProgramTier|FaultTier|Benchmark)\\b");
+      Pattern.compile("@(ProcessTier|ProgramTier|KubernetesTier|FaultTier|Benchmark)\\b");
   private static final Pattern FAULT_TIER = Pattern.compile("@(FaultTier|LongFaultsOnly)\\b");
+  private static final Pattern APP_TIER = Pattern.compile("@(ProgramTier|KubernetesTier)\\b");
   private static final Pattern SKIPS =
       Pattern.compile(
           "Assumptions|TestAbortedException|@Disabled|@Enabled(?!OnOs\\(\\s*(value = )?OS.LINUX)");
@@ -65,11 +66,11 @@ class TestTiersTest {
         .isEmpty();
   }
 
-  /// `tests/run programs` builds only `app` and the modules below it.
+  /// `tests/run programs` and `tests/run kubernetes` build only `app` and the modules below it.
   @Test
-  void theProgramTierFindsAllItsTests() {
+  void theProgramAndKubernetesTiersFindAllTheirTests() {
     assertThat(SOURCES)
-        .filteredOn(source -> source.text().contains("@ProgramTier"))
+        .filteredOn(source -> source.contains(APP_TIER))
         .filteredOn(source -> source.module().matches(".*\\b(tests|sdk)/[a-z]+"))
         .map(Source::name)
         .as("tests of programs that no tier runs")
@@ -101,7 +102,7 @@ class TestTiersTest {
     assertThat(starting)
         .filteredOn(test -> !test.contains(TIER) && !test.name().endsWith("SmokeIT"))
         .map(Source::name)
-        .as("tests that need @ProcessTier, @ProgramTier or @FaultTier")
+        .as("tests that need @ProcessTier, @ProgramTier, @KubernetesTier or @FaultTier")
         .isEmpty();
   }
 
