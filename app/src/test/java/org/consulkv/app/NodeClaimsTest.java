@@ -140,17 +140,18 @@ class NodeClaimsTest {
     for (String caller : List.of("evil", "unnamed", "remote", "server")) {
       assertThat(callAs(caller, method, "S1")).startsWith(DENIED);
     }
+    assertThat(callAs("unnamed", method, "_agentless")).startsWith(DENIED);
     assertThat(callAs("unnamed", method, "web")).startsWith("ok");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"s1", "S1", "web", "WEB"})
+  @ValueSource(strings = {"s1", "S1", "web", "WEB", "_agentless", "_AgentLess"})
   void signsNoCertificateForAnotherRunningNode(String node) throws Exception {
     assertThat(sign(node, Issuer.newKeys())).startsWith(DENIED);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"s1", "web", "%57eb"})
+  @ValueSource(strings = {"s1", "web", "%57eb", "_agentless"})
   void signsNoCertificateForAnotherRunningNodeInTheProtocolOfConsul(String node) throws Exception {
     assertThat(enroll(node, Issuer.newKeys()).path("Error").asText()).startsWith(DENIED);
   }

@@ -5,10 +5,13 @@ import static org.consulkv.http.RunningApi.MANAGEMENT;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.server.discovery.agentless.AgentlessOperations;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.catalog.CatalogTables;
@@ -32,11 +35,16 @@ class AgentlessRoutesTest {
   private final RunningApi api = RunningApi.secured("agentless { enabled = true }");
   private final String web = api.token("service \"web\" { policy = \"write\" }");
   private final String node = api.token("node_prefix \"\" { policy = \"write\" }");
+  private final String wide =
+      api.token(
+          "service_prefix \"web\" { policy = \"write\" } service_prefix \"\" { policy = \"read\""
+              + " }");
 
   @BeforeAll
   void registerAnotherService() {
     put(MANAGEMENT, REGISTER, "{\"Name\":\"db\",\"Address\":\"10.0.0.9\"," + TTL + "}");
     put(MANAGEMENT, "/v1/agent/check/pass/service:db", "");
+    put(web, REGISTER + "?agentless=false", "{\"Name\":\"web\",\"ID\":\"here\"}");
   }
 
   @AfterAll
@@ -131,6 +139,12 @@ class AgentlessRoutesTest {
           web  | /v1/agent/service/deregister/db | ``
           web  | /v1/agent/service/maintenance/db?enable=true | ``
           web  | /v1/session/create | {"TTL":"10s"}
+          web  | /v1/agent/service/register?agentless=false | {"Name":"web","ID":"DB"}
+          web  | /v1/agent/service/register?agentless=false | {"Name":"web","Check":{"CheckID":"service:db","TTL":"1s"}}
+          wide | /v1/agent/service/register?agentless=false | {"Name":"web","ID":"db"}
+          wide | /v1/agent/service/register?agentless=false | {"Name":"web","Port":1,"Connect":{"SidecarService":{"Check":{"CheckID":"service:db","TTL":"1s"}}}}
+          wide | /v1/agent/check/register | {"ID":"Service:DB","Name":"x","ServiceID":"here","TTL":"1s"}
+          node | /v1/agent/check/register?agentless=false | {"Name":"service:db","TTL":"1s"}
           node | /v1/agent/check/fail/service:db | ``
           node | /v1/agent/check/register | {"Name":"x","ServiceID":"db","TCP":"10.0.0.9:22","Interval":"1s"}
           node | /v1/catalog/deregister | {"Node":"_agentless","ServiceID":"db"}
@@ -138,7 +152,8 @@ class AgentlessRoutesTest {
           """)
   void deniesEveryChangeOfAnotherServiceAndEveryProbe(String token, String target, String body) {
     List<Object> before = tables();
-    Answer answer = api.send(token.equals("web") ? web : node, "PUT", target, body);
+    Answer answer =
+        api.send(Map.of("web", web, "node", node, "wide", wide).get(token), "PUT", target, body);
     assertThat(answer.status()).as(answer.text()).isEqualTo(403);
     assertThat(tables()).isEqualTo(before);
   }
@@ -208,6 +223,21 @@ class AgentlessRoutesTest {
     assertThat(api.agent.local().service("old")).isEmpty();
     assertThat(api.send(web, "PUT", "/v1/agent/check/pass/service:old?agentless=false", "").text())
         .contains("agentless { enabled = true }");
+  }
+
+  @Test
+  void theOwnerOfAnInstanceMayRegisterItsIdsLocally() {
+    register("back");
+    put(web, REGISTER + "?agentless=false", "{\"Name\":\"web\",\"ID\":\"back\"," + TTL + "}");
+    assertThat(api.agent.local().service("back")).isPresent();
+    put(web, "/v1/agent/service/deregister/back", "");
+  }
+
+  @Test
+  void repeatedIdsDoNotMultiplyAnAnswer() {
+    var read = new AgentlessOperations.Existing(List.of("db", "DB", "db"));
+    assertThat(api.agent.cluster().read(read, CallOptions.of(MANAGEMENT)).join().value())
+        .hasSize(1);
   }
 
   @Test

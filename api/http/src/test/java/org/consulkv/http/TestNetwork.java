@@ -50,10 +50,14 @@ final class TestNetwork implements ServerDirectory, RpcClient {
 
   /// Adds a server that others can call.
   void add(String name, String datacenter, RpcMethods answers) {
+    add(name, datacenter, answers, Map.of());
+  }
+
+  void add(String name, String datacenter, RpcMethods answers, Map<String, String> tags) {
     services.put(address(name), answers);
     known.add(
         new ServerInfo(
-            name, name, datacenter, address(name), true, true, 0, false, "1", new TreeMap<>()));
+            name, name, datacenter, address(name), true, true, 0, false, "1", new TreeMap<>(tags)));
   }
 
   /// Makes new calls to a server fail. Calls that wait for it do not notice.
@@ -124,7 +128,8 @@ final class TestNetwork implements ServerDirectory, RpcClient {
           new RpcException(Reason.UNREACHABLE, "there is nobody at " + to));
     }
     try {
-      CompletableFuture<Bytes> answer = other.handler(method).orElseThrow().answer(request);
+      CompletableFuture<Bytes> answer =
+          other.handler(method).orElseThrow(() -> RpcMethods.missing("")).answer(request);
       if (!answer.isDone()) {
         open.add(answer);
       }

@@ -18,6 +18,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.ServerInfo;
+import org.consulkv.membership.pool.MemberTags;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -184,6 +185,14 @@ public final class Router implements AutoCloseable {
         .filter(ServerInfo::alive)
         .flatMap(server -> server.waitLimit(requested).stream())
         .min(Duration::compareTo);
+  }
+
+  /// Whether gossip shows a running server of this datacenter that does not support this version of
+  /// the state. Only that tells an older server from one that is starting.
+  public boolean hasServerBefore(int stateVersion) {
+    return directory.servers(config.datacenter()).stream()
+        .anyMatch(
+            server -> server.alive() && MemberTags.stateVersion(server.tags()) < stateVersion);
   }
 
   /// The current time, for [RoutedCall#sinceNanos].

@@ -17,6 +17,7 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.agentless.AgentlessNode;
 
 /// Decides on a server for which node a caller may act, and in whose name it gets a certificate
 /// (ADR 0248). Operations check `node:write` in addition.
@@ -38,10 +39,10 @@ public final class NodeClaims {
   }
 
   /// The client agent for which a caller acts: the one in its certificate or, without one, the one
-  /// that it claims. Empty if that is the name of a server.
+  /// that it claims. Empty if that is the name of a server or of the virtual node.
   public String clientAgent(RpcPeer peer, String claimed) {
     String node = peer.node().isEmpty() ? claimed : peer.node();
-    return isServer(node) ? "" : node;
+    return isServer(node) || AgentlessNode.hasName(node) ? "" : node;
   }
 
   /// Checks the node in a call that client agents make for themselves.
@@ -62,6 +63,9 @@ public final class NodeClaims {
     caller.require(Permission.of(Resource.NODE, Access.WRITE, node));
     if (isServer(node)) {
       throw denied(caller.audit(), "a server has this node name");
+    }
+    if (AgentlessNode.hasName(node)) {
+      throw denied(caller.audit(), "this node name is reserved for agentless instances");
     }
     if (caller.has(Permission.onlyNode(node))) {
       return CompletableFuture.completedFuture(null);

@@ -182,10 +182,16 @@ public final class CheckRoutes {
         request,
         () -> state.service(definition.serviceId()).isPresent(),
         () ->
-            changes.apply(
+            registry.registerLocally(
                 request,
-                () -> permissions.toRegister(definition),
-                () -> registrations.register(definition, Origin.REMOTE)),
+                permissions.toRegister(definition),
+                List.of(),
+                List.of(definition),
+                () ->
+                    changes.apply(
+                        request,
+                        () -> permissions.toRegister(definition),
+                        () -> registrations.register(definition, Origin.REMOTE))),
         () -> agentless.register(request, definition));
   }
 

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
@@ -15,6 +16,15 @@ import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.cluster.upgrade.CurrentVersion;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
+import org.consulkv.server.discovery.agentless.AgentlessOperations.TtlRegistration;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.StateVersion;
 
 /// Decides for each request of the registration routes whether it concerns this agent's local state
@@ -85,12 +95,62 @@ public final class RegistryChoice {
     }
   }
 
+  /// Runs a local registration if the caller may write the agentless instances that have its IDs.
+  /// With the setting, it takes their heartbeats. Any server answers, also without a leader.
+  ///
+  /// @param needed the permission for the local state, which is checked first
+  void registerLocally(
+      ApiRequest request,
+      Permission needed,
+      List<String> serviceIds,
+      List<CheckDefinition> checks,
+      Runnable register) {
+    Caller caller = request.caller();
+    if (!enabled || caller.has(Permission.of(Resource.SERVICE, Access.WRITE))) {
+      register.run();
+      return;
+    }
+    caller.require(needed);
+    CallOptions options =
+        CallOptions.of(request.effectiveToken(), QueryOptions.STALE).withoutHolding();
+    CompletableFuture<?> permitted = CompletableFuture.completedFuture(null);
+    for (String id : serviceIds) {
+      permitted =
+          permitted
+              .thenCompose(_ -> cluster.read(new Instances(id, ""), options))
+              .thenAccept(found -> found.value().forEach(it -> caller.require(toWrite(it))));
+    }
+    for (CheckDefinition check : checks) {
+      // This read needs the permission to write a check of any type.
+      permitted =
+          permitted.thenCompose(_ -> cluster.read(new TtlRegistration(check.id()), options));
+    }
+    request.follow(
+        permitted
+            .thenApply(_ -> true)
+            .exceptionallyCompose(failure ->
+                isFromOlderServer(failure)
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(failure)),
+        _ -> register.run());
+  }
+
+  private static Permission toWrite(Instance instance) {
+    return AgentPermissions.toWriteService(instance.service().name());
+  }
+
+  /// A server that is starting lacks the methods too.
+  private boolean isFromOlderServer(Throwable failure) {
+    return RpcErrors.isMissingMethod(failure)
+        && cluster.router().hasServerBefore(StateVersion.AGENTLESS);
+  }
+
   /// The first call does not wait, because servers of release 2.0 look like an outage.
   private CompletableFuture<Boolean> isSupported() {
     CallOptions options = CallOptions.of("");
     return isSupported(options.withoutHolding())
         .exceptionallyCompose(failure ->
-            RpcErrors.isMissingMethod(failure)
+            isFromOlderServer(failure)
                 ? CompletableFuture.completedFuture(false)
                 : isSupported(options));
   }

@@ -187,12 +187,26 @@ public final class ServiceRoutes {
     registry.choose(
         request,
         () -> false,
+        () -> registerLocally(request, definition, replaces),
+        () -> agentless.register(request, definition, replaces));
+  }
+
+  private void registerLocally(ApiRequest request, ServiceDefinition definition, boolean replaces) {
+    List<ServiceDefinition> all =
+        Stream.concat(
+                Stream.of(definition),
+                definition.sidecar().map(it -> it.toDefinition(definition, 0)).stream())
+            .toList();
+    registry.registerLocally(
+        request,
+        permissions.toRegister(definition),
+        all.stream().map(it -> it.service().id()).toList(),
+        all.stream().flatMap(it -> it.checks().stream()).toList(),
         () ->
             changes.apply(
                 request,
                 () -> permissions.toRegister(definition),
-                () -> registrations.register(definition, Origin.REMOTE, replaces)),
-        () -> agentless.register(request, definition, replaces));
+                () -> registrations.register(definition, Origin.REMOTE, replaces)));
   }
 
   private void deregister(ApiRequest request) {

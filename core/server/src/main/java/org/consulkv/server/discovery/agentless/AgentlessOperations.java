@@ -121,6 +121,7 @@ public final class AgentlessOperations {
                   state
                       .first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id), context.watches())
                       .stream())
+              .distinct()
               .toList());
     }
   }
