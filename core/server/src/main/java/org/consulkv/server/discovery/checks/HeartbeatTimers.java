@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// - the check was removed or replaced: the deadline is dropped;
 /// - a heartbeat has moved the deadline: it gets a later place;
 /// - the TTL has passed: the expiry is proposed, and a further visit verifies that it was applied;
-/// - the check is critical in the state: the deadline is dropped, until the next heartbeat.
+/// - the check is critical in the state: it gets a place in a minute. The deadline must stay,
+///   because a heartbeat that was accepted before this leadership can still reach the log.
 ///
 /// Threading: guarded by its own lock. Results are proposed under it, so that the log has a
 /// heartbeat and an expiry in the order in which they were decided.
@@ -155,7 +156,7 @@ final class HeartbeatTimers {
     if (!request.isEmpty()) {
       deadline.request = request;
     }
-    if (deadline.dueNanos < deadline.visitNanos) { // it ends a grace period
+    if (deadline.dueNanos < deadline.visitNanos) { // it ends a grace period or a failure
       enqueue(deadline, deadline.dueNanos);
     }
   }
@@ -184,8 +185,10 @@ final class HeartbeatTimers {
     for (int i = 0; i < limit && !queue.isEmpty() && queue.first().visitNanos <= nowNanos; i++) {
       Deadline deadline = queue.removeFirst();
       boolean isDue = deadline.dueNanos <= nowNanos;
-      if (!deadline.check.existsIn(now) || (isDue && hasFailed(deadline))) {
+      if (!deadline.check.existsIn(now)) {
         deadlines.remove(deadline.id);
+      } else if (isDue && hasFailed(deadline)) {
+        enqueue(deadline, nowNanos + MAX_IDLE_NANOS);
       } else if (isDue) {
         expired.computeIfAbsent(deadline.check.reporter(), _ -> new ArrayList<>()).add(deadline);
         enqueue(deadline, nowNanos + 1);

@@ -30,7 +30,6 @@ import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
-import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.WatchSet;
@@ -82,6 +81,15 @@ class AgentlessChecksTest {
   }
 
   @Test
+  void aResultThatPassedTheTimersDoesNotLeaveADeadInstancePassing() {
+    web.start("a", ZERO);
+    node.time.advance(ofMinutes(5));
+    web.report("a", PASSING); // as a heartbeat that was accepted just before this leadership
+    node.time.advance(ofMinutes(1).plus(SLACK));
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  @Test
   void ignoresTheLossOfARequestThatALaterOneHasReplaced() {
     web.start("a", ZERO);
     web.send("a", Beat.of(PASSING, "").opening("first"));
@@ -129,10 +137,7 @@ class AgentlessChecksTest {
   void anEqualProbeKeepsItsRegistrationAndItsResult() {
     web.register(AgentlessServer.probe("a"), "10.0.0.1");
     String id = web.registration("a");
-    node.server
-        .writes()
-        .propose(new AgentlessCommand.Report(List.of(new CheckResult(id, PASSING, ""))))
-        .join();
+    web.report("a", PASSING);
     web.register(AgentlessServer.probe("a"), "10.0.0.1");
     assertThat(web.registration("a")).isEqualTo(id);
     assertThat(web.status("a")).contains(PASSING);

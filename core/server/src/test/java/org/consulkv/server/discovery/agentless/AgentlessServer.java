@@ -8,11 +8,13 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
 
 /// A server in virtual time, on which a test registers instances of the service `web`. Each has one
@@ -55,6 +57,12 @@ final class AgentlessServer {
 
   void send(String id, Beat beat) {
     node.run(new AgentlessOperations.Heartbeat(id, "", beat)).join();
+  }
+
+  /// Logs a result directly, as the leader does for a probe.
+  void report(String id, String status) {
+    var result = new CheckResult(registration(id), status, "");
+    node.server.writes().propose(new AgentlessCommand.Report(List.of(result))).join();
   }
 
   Optional<String> status(String id) {
