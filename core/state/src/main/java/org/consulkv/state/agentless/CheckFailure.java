@@ -8,23 +8,21 @@ import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.radix.WatchSet;
 
 /// One uninterrupted period in which a check of the virtual node is critical. Any change of its
-/// status ends it: the failures before and after are not equal.
+/// status ends it, and so does a registration: the failures before and after are not equal.
 ///
+/// @param definitionIndex the [AgentlessCheck#index] of the check
 /// @param changeCount see [StatusHistory#count]
 
-public record CheckFailure(String checkId, long createIndex, long changeCount) {
+public record CheckFailure(String checkId, long definitionIndex, long changeCount) {
   /// Returns the failure that may remove the instance of a check. There is none before the first
   /// result, and none while the output says nothing about the instance.
   public static Optional<CheckFailure> of(StateView view, Check check) {
-    boolean counts =
-        check.status().equals(Check.CRITICAL)
-            && !KeyFailure.isInconclusive(check.output())
-            && view.first(AgentlessCheck.ID, check.id(), WatchSet.NONE)
-                .filter(AgentlessCheck::reported)
-                .isPresent();
-    return counts
-        ? Optional.of(
-            new CheckFailure(check.id(), check.createIndex(), CheckHistory.of(view, check).count()))
-        : Optional.empty();
+    if (!check.status().equals(Check.CRITICAL) || KeyFailure.isInconclusive(check.output())) {
+      return Optional.empty();
+    }
+    return view.first(AgentlessCheck.ID, check.id(), WatchSet.NONE)
+        .filter(AgentlessCheck::reported)
+        .map(
+            row -> new CheckFailure(check.id(), row.index(), CheckHistory.of(view, check).count()));
   }
 }

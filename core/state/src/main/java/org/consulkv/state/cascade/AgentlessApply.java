@@ -94,6 +94,9 @@ public final class AgentlessApply {
   /// A probe that stays the same is not restarted, because a program that repeats its registration
   /// would otherwise stay in its grace period. A TTL check always gets a new registration, which
   /// ends the presence requests for the old one.
+  ///
+  /// The row of a critical check is always written, which ends its [CheckFailure]. A program that
+  /// has just restarted would otherwise be removed before its next probe, and never learn of it.
   private static void putCheck(Transaction txn, Definition definition, boolean moved)
       throws CatalogConflict {
     Optional<Check> stored =
@@ -111,6 +114,11 @@ public final class AgentlessApply {
           AgentlessCheck.TABLE, new AgentlessCheck(definition, txn.index(), reported, txn.index()));
       addProbeBytes(
           txn, definition.probeBytes() - old.map(it -> it.definition().probeBytes()).orElse(0L));
+    } else if (stored.orElseThrow().status().equals(Check.CRITICAL)) {
+      AgentlessCheck row = old.orElseThrow();
+      txn.put(
+          AgentlessCheck.TABLE,
+          new AgentlessCheck(definition, row.registeredIndex(), row.reported(), txn.index()));
     }
   }
 

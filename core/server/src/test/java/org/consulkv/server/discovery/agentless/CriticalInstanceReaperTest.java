@@ -57,6 +57,29 @@ class CriticalInstanceReaperTest {
   }
 
   @Test
+  void registeringAgainRestartsTheTimeOfATtlCheck() {
+    web.start("a", ZERO);
+    assertRegisteringAgainRestartsTheTime(AgentlessServer.ttl("a", ZERO));
+  }
+
+  @Test
+  void registeringAgainRestartsTheTimeOfAProbe() {
+    web.register(AgentlessServer.probe("a"), "10.0.0.1");
+    assertRegisteringAgainRestartsTheTime(AgentlessServer.probe("a"));
+  }
+
+  private void assertRegisteringAgainRestartsTheTime(AgentlessCheck.Definition check) {
+    node.server.configureAgentlessRemoval(LIMIT);
+    web.report("a", CRITICAL);
+    node.time.advance(LIMIT.minusSeconds(1));
+    web.register(check, "10.0.0.1");
+    node.time.advance(LIMIT.minusSeconds(1));
+    assertThat(web.status("a")).contains(CRITICAL);
+    node.time.advance(ofSeconds(35));
+    assertThat(web.status("a")).isEmpty();
+  }
+
+  @Test
   void aLossOfPresenceCountsOnlyFromTheExpiry() {
     web.start("a", LIMIT);
     web.send("a", Beat.loss("", ZERO));
