@@ -38,7 +38,7 @@ public enum HeapShare {
   /// The own checks of keys that the agent runs.
   KEY_CHECKS(Scope.AGENT, 64, 8),
 
-  /// The checks of keys that the leader runs for the servers.
+  /// The probes that the leader runs, for agentless instances and for keys.
   SERVER_CHECKS(Scope.AGENT, 64, 0),
 
   /// Parsed and compiled rules of policies.
