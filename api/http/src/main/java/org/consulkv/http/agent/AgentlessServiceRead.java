@@ -49,11 +49,11 @@ final class AgentlessServiceRead implements PendingResponse {
     CompletableFuture<Indexed<List<Instance>>> call = agentless.read(request, read, options);
     waiting = call;
     request.follow(
-        call.handle((_, _) -> call),
-        done -> {
+        call.handle((_, _) -> true),
+        _ -> {
           if (!ended) {
             ended = true; // also if this step fails
-            received(done.join());
+            received(call.join());
           }
         });
   }

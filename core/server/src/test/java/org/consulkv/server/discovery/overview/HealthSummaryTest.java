@@ -221,7 +221,7 @@ class HealthSummaryTest {
       register(1 + at, Service.of(AgentlessNode.NAME, "id" + at, "s" + at % 10, 1), status, "");
     }
     var _ = new HealthSummary(catalog.snapshot(), Authorizer.UNRESTRICTED, catalog.digests(), true);
-    Snapshot state = catalog.snapshot().metered(new RowMeter(2 * instances));
+    Snapshot state = catalog.snapshot().metered(new RowMeter(2L * instances));
 
     var summary = new HealthSummary(state, Authorizer.UNRESTRICTED, catalog.digests(), true);
 
