@@ -130,6 +130,13 @@ public final class Advice {
           "Start one (\"consul agent -dev\" for a trial), or set its address with "
               + options.address()
               + ".");
+    } else if (says(failure, "certificate is valid for", "any IP SANs", "valid for any names")) {
+      return List.of(
+          "The agent's certificate lacks this name or address. Pass one that it has with "
+              + tlsOption("tls-server-name")
+              + ".",
+          "For a load balancer in front of servers with -secure, add its name to secure_dns_san"
+              + " or its address to secure_ip_san on each server, and reload them.");
     } else if (says(failure, "failed to verify certificate")) {
       return List.of(
           "Pass the agent's CA certificate with "

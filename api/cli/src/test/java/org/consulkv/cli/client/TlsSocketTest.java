@@ -145,9 +145,11 @@ class TlsSocketTest {
   void refusesAnUnknownAuthorityAndAWrongName() {
     assertThat(shell.run("reload")).isEqualTo(1);
     assertThat(shell.err()).startsWith("Error reloading: Put \"https://").contains("tls: ");
+    assertThat(shell.err()).contains("-ca-file").doesNotContain("secure_dns_san");
     assertThat(
             shell.run("reload", "-ca-file=" + folder.resolve("ca.pem"), "-tls-server-name=other"))
         .isEqualTo(1);
+    assertThat(shell.err()).contains("-tls-server-name", "secure_dns_san", "secure_ip_san");
   }
 
   @Test
