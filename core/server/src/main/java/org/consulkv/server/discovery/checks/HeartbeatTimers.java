@@ -138,14 +138,16 @@ final class HeartbeatTimers {
     if (output.isEmpty()) {
       context.limiter().admitEssentialWrite(context.caller());
     }
-    if (!beat.isLoss()) {
-      restart(deadline, beat.request());
-    }
     if (output.isEmpty()
         || (!output.get().equals(beat.output()) && context.limiter().tryAdmit(context.caller()))) {
       var result = new CheckResult(check.id(), beat.status(), beat.output());
       deadline.proposed = result;
       deadline.lastReport = writes.propose(check.reporter().report(List.of(result)));
+    }
+    // A new status that was refused, as for lack of memory, must not prolong the old one.
+    boolean isRefused = output.isEmpty() && deadline.lastReport.isCompletedExceptionally();
+    if (!beat.isLoss() && !isRefused) {
+      restart(deadline, beat.request());
     }
     return deadline.lastReport;
   }

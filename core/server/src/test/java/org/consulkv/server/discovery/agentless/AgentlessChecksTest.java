@@ -101,6 +101,17 @@ class AgentlessChecksTest {
     assertThat(web.status("a")).contains(CRITICAL);
   }
 
+  /// A server without memory refuses a command in the same way.
+  @Test
+  void aFailureThatCannotBeStoredDoesNotKeepTheCheckPassing() {
+    web.start("a", ZERO);
+    node.server.writes().pauseWhile(() -> true, "paused");
+    node.time.advance(ofSeconds(6));
+    assertThatThrownBy(() -> web.send("a", Beat.of(CRITICAL, "broken")))
+        .hasMessageContaining("paused");
+    assertExpiresAfter(TTL.minusSeconds(6));
+  }
+
   @Test
   void refusesTheLossOfAnEarlierRegistration() {
     web.start("a", ZERO);
