@@ -70,10 +70,8 @@ class HelmChartTest {
     release.put("crash", "before");
     List<String> before = addresses();
 
-    // A stopped process cannot shut down, so the kubelet kills it.
-    for (Pod server : release.servers()) {
-      node.run("ctr -n k8s.io tasks kill --all --signal SIGSTOP " + server.containerId());
-    }
+    // A frozen server cannot shut down, so the kubelet kills it.
+    release.servers().forEach(this::freeze);
     node.run(
         "kubectl -n consul delete pods -l app.kubernetes.io/component=server --grace-period=1");
     release.awaitServers(3);
@@ -154,9 +152,8 @@ class HelmChartTest {
     release.put("minority", "before");
     int restarts = release.servers().getFirst().restarts();
 
-    node.run("kubectl cordon node1");
+    release.servers().subList(1, 3).forEach(this::freeze);
     try {
-      node.run("kubectl -n consul delete pod consul-server-1 consul-server-2");
       Pod last =
           node.await(
                   "no ready server",
@@ -169,7 +166,7 @@ class HelmChartTest {
       assertThat(node.runFailing(HelmRelease.guide("helm test")))
           .contains("FAILED: consul-server-0");
     } finally {
-      node.run("kubectl uncordon node1");
+      node.run("kubectl -n consul delete pod consul-server-1 consul-server-2 --grace-period=1");
     }
     release.awaitServers(3);
     assertThat(release.servers().getFirst().restarts()).isEqualTo(restarts);
@@ -203,6 +200,10 @@ class HelmChartTest {
                 "helm template consul share/helm/consul-kv -n consul -s templates/secret.yaml"
                     + " | kubectl apply -f -"))
         .contains("immutable");
+  }
+
+  private void freeze(Pod server) {
+    node.run("ctr -n k8s.io tasks kill --all --signal SIGSTOP " + server.containerId());
   }
 
   private static String eviction(String pod) {

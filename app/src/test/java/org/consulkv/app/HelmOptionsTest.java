@@ -229,7 +229,7 @@ class HelmOptionsTest {
     JsonNode monitor = node.get("-n consul servicemonitor " + name + "-server").path("spec");
     JsonNode endpoint = monitor.at("/endpoints/0");
     assertThat(endpoint.at("/relabelings/0/replacement").asText())
-        .as("the job, by which the alert rules tell clusters apart")
+        .as("the job, by which the alert rules distinguish clusters")
         .isEqualTo("consul-kv/consul/" + name);
     String curl = "curl -fsS";
     if (endpoint.has("tlsConfig")) {

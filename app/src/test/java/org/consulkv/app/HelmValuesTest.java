@@ -24,7 +24,7 @@ class HelmValuesTest {
   static final Path CHART = Path.of("../release/helm/consul-kv");
 
   /// Sets every value, and enables every resource.
-  static final Path ALL_VALUES = Path.of("src/test/helm/all-values.json");
+  private static final Path ALL_VALUES = Path.of("src/test/helm/all-values.json");
 
   @TempDir Path folder;
 

@@ -144,7 +144,7 @@ final class KubernetesNode {
       return json.at("/metadata/name").asText();
     }
 
-    /// Returns the id that tells this pod from an earlier one with its name.
+    /// Returns the id that distinguishes this pod from an earlier one with its name.
     String uid() {
       return json.at("/metadata/uid").asText();
     }
