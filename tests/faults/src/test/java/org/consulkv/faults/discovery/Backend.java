@@ -1,21 +1,19 @@
 package org.consulkv.faults.discovery;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.net.httpserver.HttpServer;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.PresenceRequest;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
@@ -29,7 +27,7 @@ final class Backend implements AutoCloseable {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
   private final int port = FreePort.next();
-  private final Node agent;
+  private final Supplier<Destination> destination;
   private final String heartbeatPath;
   private final Supplier<String> token;
   private @Nullable HttpServer server;
@@ -37,8 +35,9 @@ final class Backend implements AutoCloseable {
   private volatile boolean hung;
   private volatile boolean closed;
 
-  Backend(Node agent, String heartbeatPath, Supplier<String> token) {
-    this.agent = agent;
+  /// @param destination is asked for each request
+  Backend(Supplier<Destination> destination, String heartbeatPath, Supplier<String> token) {
+    this.destination = destination;
     this.heartbeatPath = heartbeatPath;
     this.token = token;
   }
@@ -67,11 +66,10 @@ final class Backend implements AutoCloseable {
 
   /// Starts to send heartbeats. As in a real program, the next one makes up for one that fails.
   void sendHeartbeats() {
-    Client client = agent.client().withToken(token);
     Thread.startVirtualThread(() -> {
       while (!closed) {
         if (!hung) {
-          client.put(heartbeatPath, "", HEARTBEAT_INTERVAL.multipliedBy(3));
+          destination.get().put(token.get(), heartbeatPath, "", HEARTBEAT_INTERVAL.multipliedBy(3));
         }
         LockSupport.parkNanos(HEARTBEAT_INTERVAL.toNanos());
       }
@@ -89,13 +87,25 @@ final class Backend implements AutoCloseable {
     }
   }
 
-  /// Waits until the agent holds the presence request, if there is one.
-  void awaitPresence() {
-    PresenceLoop loop = presence;
-    if (loop != null) {
-      Await.until(
-          TimeLimits.HANG, () -> loop.held, () -> heartbeatPath + " is accepted: " + loop.lastLine);
+  /// Closes the presence request and opens another one at once. Behind a balancer, the loss and the
+  /// new request race to the leader.
+  void reconnect() {
+    awaitPresence();
+    Objects.requireNonNull(presence).close();
+    holdPresence();
+  }
+
+  /// Keeps the open presence request, if there is one, but opens no further one.
+  void stopReconnecting() {
+    awaitPresence();
+    if (presence != null) {
+      presence.ended = true;
     }
+  }
+
+  /// Waits until an agent holds the presence request, and returns it. Empty without presence.
+  Optional<Node> awaitPresence() {
+    return Optional.ofNullable(presence).map(PresenceLoop::awaitHolder);
   }
 
   /// Makes it stop responding and sending heartbeats, or continue.
@@ -119,60 +129,43 @@ final class Backend implements AutoCloseable {
 
   /// Holds a presence request, and opens it again whenever the agent ends it.
   private final class PresenceLoop implements Runnable {
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<PresenceRequest> open = ConcurrentHashMap.newKeySet();
     private volatile boolean ended;
-    private volatile boolean held;
-    private volatile String lastLine = "";
+    private volatile @Nullable Node holder;
+    private volatile String lastError = "no response";
 
     @Override
     public void run() {
       while (!ended) {
-        try (var socket = new Socket()) {
-          open.add(socket);
+        try (var request = new PresenceRequest()) {
+          open.add(request);
           if (!ended) {
-            hold(socket);
+            Destination to = destination.get();
+            request.open(to.agent(), to.path(heartbeatPath + "?presence"), token.get());
+            holder = to.agent();
+            request.awaitEnd();
           }
         } catch (IOException e) {
-          lastLine = e.toString(); // the agent is down, or close() was called
+          lastError = e.toString(); // the agent is down or has refused, or close() was called
         }
-        held = false;
+        holder = null;
         open.clear();
         LockSupport.parkNanos(Deployment.RETRY_DELAY.toNanos());
       }
     }
 
-    private void hold(Socket socket) throws IOException {
-      socket.connect(
-          new InetSocketAddress(
-              agent.settings().host().address(), agent.settings().ports().http()));
-      String request =
-          """
-          PUT %s?presence HTTP/1.1\r
-          Host: agent\r
-          X-Consul-Token: %s\r
-          Content-Length: 0\r
-          \r
-          """
-              .formatted(heartbeatPath, token.get());
-      socket.getOutputStream().write(request.getBytes(UTF_8));
-      var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-      String line = lines.readLine();
-      lastLine = String.valueOf(line);
-      held = lastLine.startsWith("HTTP/1.1 200");
-      while (held && line != null && !line.equals("0")) { // "0" is the last chunk
-        line = lines.readLine();
-      }
+    Node awaitHolder() {
+      var seen = new AtomicReference<@Nullable Node>();
+      Await.until(
+          TimeLimits.HANG,
+          () -> seen.updateAndGet(_ -> holder) != null,
+          () -> heartbeatPath + " is accepted: " + lastError);
+      return Objects.requireNonNull(seen.get());
     }
 
     void close() {
       ended = true;
-      for (Socket socket : open) {
-        try {
-          socket.close();
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
-      }
+      open.forEach(PresenceRequest::close);
     }
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.faults.discovery;
 
+import static org.consulkv.faults.node.Retry.succeed;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,8 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.network.Machine;
 import org.consulkv.faults.network.Network;
@@ -25,15 +25,18 @@ import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
+import org.consulkv.faults.node.Retry;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Two datacenters with ACLs: `dc1` has three servers and two client agents, and `dc2` has one
-/// server. Every agent has a host of its own, and tokens with the least permissions.
+/// server. Every agent has a host of its own, and tokens with the least permissions. The servers of
+/// `dc1` have the setting for agentless registration, as with the Helm chart.
 ///
 /// Threading: one thread changes it; any thread may call [#starts] and [#datacenter].
 final class Deployment implements AutoCloseable {
   static final int SERVER_PORT = 8300;
+  static final String VIRTUAL_NODE = "_agentless";
   static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private static final Ports PORTS = new Ports(8500, SERVER_PORT, 8301, 8302, 8600);
@@ -93,7 +96,9 @@ final class Deployment implements AutoCloseable {
     String tokens = "initial_management = \"%s\"".formatted(Credentials.TOKEN);
     NodeSettings settings;
     if (name.startsWith("server")) {
-      settings = NodeSettings.member(name, machine.host(), folder, 3, servers);
+      settings =
+          NodeSettings.member(name, machine.host(), folder, 3, servers)
+              .with("agentless", "{ enabled = true }");
     } else if (name.startsWith("client")) {
       settings = NodeSettings.client(name, machine.host(), folder, servers);
     } else {
@@ -246,12 +251,7 @@ final class Deployment implements AutoCloseable {
   }
 
   void createPolicy(String name, String rules) {
-    String policy = "{\"Name\":\"%s\",\"Rules\":\"%s\"}".formatted(name, escape(rules));
-    succeed("create the policy " + name, () -> leader().client().put("/v1/acl/policy", policy));
-  }
-
-  private static String escape(String rules) {
-    return rules.replace("\"", "\\\"").replace("\n", "\\n");
+    Retry.createPolicy(this::leader, name, rules);
   }
 
   Token createToken(String... policies) {
@@ -292,23 +292,6 @@ final class Deployment implements AutoCloseable {
 
   private Node leader() {
     return awaitLeader().orElseThrow();
-  }
-
-  /// Repeats a request until it gets status 200, and returns the body.
-  static String succeed(String purpose, Supplier<Answer> request) {
-    var last = new AtomicReference<Answer>(new Answer.NotSent("no attempt"));
-    Await.until(
-        TimeLimits.HANG,
-        () -> {
-          last.set(request.get());
-          if (last.get() instanceof Answer.Reply reply && reply.status() == 200) {
-            return true;
-          }
-          LockSupport.parkNanos(RETRY_DELAY.toNanos());
-          return false;
-        },
-        () -> purpose + ": " + last.get());
-    return last.get().reply().body();
   }
 
   @Override

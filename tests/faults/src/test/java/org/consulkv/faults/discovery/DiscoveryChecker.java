@@ -1,5 +1,7 @@
 package org.consulkv.faults.discovery;
 
+import static org.consulkv.faults.node.Retry.succeed;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +23,6 @@ import java.util.stream.Stream;
 import org.consulkv.faults.discovery.Deployment.Token;
 import org.consulkv.faults.discovery.Instance.Expectation;
 import org.consulkv.faults.discovery.Observer.Sighting;
-import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
 
@@ -58,6 +59,7 @@ public final class DiscoveryChecker implements AutoCloseable {
   private final long seed;
   private final Random random;
   private final Deployment deployment;
+  private final Balancer balancer;
   private final Journal journal = new Journal();
   private final List<Instance> instances = new ArrayList<>();
   private final List<Observer> observers = new ArrayList<>();
@@ -81,6 +83,7 @@ public final class DiscoveryChecker implements AutoCloseable {
     this.seed = seed;
     random =
         new Random(new Random(seed).nextLong()); // the first numbers of similar seeds are close
+    balancer = new Balancer(Reachability.of(deployment).readyAgents(), random.nextLong());
   }
 
   /// Starts the agents, backends and observers, and returns when all answers are right.
@@ -101,8 +104,13 @@ public final class DiscoveryChecker implements AutoCloseable {
 
   private void startInstances() {
     for (Registration registration : Registration.values()) {
-      add(registration, PartialFault.any(deployment.clients(), random));
-      add(registration, PartialFault.any(deployment.servers(), random));
+      if (registration.isAgentless()) {
+        addAgentless(registration);
+        addAgentless(registration);
+      } else {
+        add(registration, PartialFault.any(deployment.clients(), random));
+        add(registration, PartialFault.any(deployment.servers(), random));
+      }
     }
     add(Registration.PROBED_SERVICE, deployment.remote());
     add(Registration.HEARTBEAT_SERVICE, deployment.remote());
@@ -113,6 +121,11 @@ public final class DiscoveryChecker implements AutoCloseable {
   private void add(Registration registration, Node agent) {
     instances.add(
         new Instance("web-" + instances.size(), registration, agent, deployment, journal));
+  }
+
+  private void addAgentless(Registration registration) {
+    instances.add(
+        new Instance("web-" + instances.size(), registration, balancer, deployment, journal));
   }
 
   private void startObservers() {
@@ -141,15 +154,15 @@ public final class DiscoveryChecker implements AutoCloseable {
   }
 
   private static void registerAlias(Node agent, Instance of, Token token) {
-    String node = of.agent().equals(agent) ? "" : Deployment.name(of.agent());
+    String node = of.node().equals(Deployment.name(agent)) ? "" : of.node();
     String service =
         """
         {"ID":"alias-%1$s","Name":"alias","Check":{"AliasNode":"%2$s","AliasService":"%1$s"}}\
         """
             .formatted(of.id(), node);
-    Client client = agent.client().withToken(token::secret);
-    Deployment.succeed(
-        "register an alias", () -> client.put("/v1/agent/service/register", service));
+    succeed(
+        "register an alias",
+        () -> Destination.local(agent).put(token.secret(), "/v1/agent/service/register", service));
   }
 
   private void start(Observer observer) {
@@ -241,8 +254,15 @@ public final class DiscoveryChecker implements AutoCloseable {
     judge();
   }
 
-  private void change() {
+  /// Finds out which agents reach the leader, and leaves only those in the balancer.
+  private Reachability checkReadiness() {
     Reachability reachability = Reachability.of(deployment);
+    balancer.setReady(reachability.readyAgents());
+    return reachability;
+  }
+
+  private void change() {
+    Reachability reachability = checkReadiness();
     for (Instance instance : instances) {
       if (random.nextInt(5) < 3) {
         instance.change(random, reachability);
@@ -251,11 +271,11 @@ public final class DiscoveryChecker implements AutoCloseable {
   }
 
   private void judge() {
-    Reachability reachability = Reachability.of(deployment);
+    Reachability reachability = checkReadiness();
     List<Verdict> verdicts = judge(reachability);
     if (!verdicts.stream().allMatch(Verdict::isRight)) {
       // After an unplanned election, a cut link may separate other agents from the leader.
-      Reachability now = Reachability.of(deployment);
+      Reachability now = checkReadiness();
       verdicts = now.equals(reachability) ? verdicts : judge(now);
     }
     List<Verdict> failed = verdicts.stream().filter(verdict -> !verdict.isRight()).toList();

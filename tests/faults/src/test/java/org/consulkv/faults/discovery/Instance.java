@@ -1,6 +1,6 @@
 package org.consulkv.faults.discovery;
 
-import static org.consulkv.faults.discovery.Deployment.succeed;
+import static org.consulkv.faults.node.Retry.succeed;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.consulkv.faults.discovery.Deployment.Token;
 import org.consulkv.faults.discovery.Registration.Evidence;
 import org.consulkv.faults.node.Answer;
@@ -35,6 +36,8 @@ final class Instance implements AutoCloseable {
     REPLACE,
     /// Deregisters the instance, and replaces it at once.
     RECREATE,
+    /// Closes the presence request, and opens one through the balancer at once.
+    RECONNECT,
     HANG,
     RESUME,
     KILL,
@@ -50,21 +53,57 @@ final class Instance implements AutoCloseable {
     EITHER
   }
 
+  /// The agent that held the presence request of an agentless backend when that was killed.
+  ///
+  /// @param starts how often the agent had been started by then
+  private record Witness(Node agent, int starts) {}
+
   private final String id;
   private final Registration registration;
-  private final Node agent;
+
+  /// Null if the instance is agentless.
+  private final @Nullable Node agent;
+
+  private final Supplier<Destination> destination;
   private final Deployment deployment;
   private final Journal journal;
-  private final Client client;
   private final List<Integer> ports = new ArrayList<>();
   private State state = State.UNREGISTERED;
   private boolean registrationTokenDeleted;
   private @Nullable Backend backend;
+  private @Nullable Witness witness;
   private volatile Token token;
   private volatile int port;
 
   Instance(
       String id, Registration registration, Node agent, Deployment deployment, Journal journal) {
+    this(
+        id,
+        registration,
+        agent,
+        () -> registration.isKey() ? new Destination(agent, "") : Destination.local(agent),
+        deployment,
+        journal);
+  }
+
+  /// Creates an agentless instance.
+  Instance(
+      String id,
+      Registration registration,
+      Balancer balancer,
+      Deployment deployment,
+      Journal journal) {
+    this(id, registration, null, balancer::next, deployment, journal);
+  }
+
+  private Instance(
+      String id,
+      Registration registration,
+      @Nullable Node agent,
+      Supplier<Destination> destination,
+      Deployment deployment,
+      Journal journal) {
+    this.destination = destination;
     this.id = id;
     this.registration = registration;
     this.agent = agent;
@@ -72,7 +111,6 @@ final class Instance implements AutoCloseable {
     this.journal = journal;
     deployment.createPolicy(id, rules());
     token = deployment.createToken(id);
-    client = agent.client().withToken(this::secret);
   }
 
   private String secret() {
@@ -81,12 +119,19 @@ final class Instance implements AutoCloseable {
 
   private String rules() {
     String key = "key \"backends/%s\" { policy = \"write\" }".formatted(id);
+    String service = "service \"web\" { policy = \"write\" }";
+    String node = " node \"%s\" { policy = \"write\" }".formatted(node());
     return switch (registration) {
-      case CONFIGURED_SERVICE, PROBED_SERVICE, HEARTBEAT_SERVICE, PRESENCE_SERVICE ->
-          "service \"web\" { policy = \"write\" }";
+      case CONFIGURED_SERVICE,
+          PROBED_SERVICE,
+          HEARTBEAT_SERVICE,
+          PRESENCE_SERVICE,
+          AGENTLESS_HEARTBEAT,
+          AGENTLESS_PRESENCE ->
+          service;
+      case AGENTLESS_PROBED -> service + node;
       case SERVER_PROBED_KEY -> key + " node_prefix \"server\" { policy = \"write\" }";
-      case PROBED_KEY, HEARTBEAT_KEY, PRESENCE_KEY ->
-          key + " node \"%s\" { policy = \"write\" }".formatted(Deployment.name(agent));
+      case PROBED_KEY, HEARTBEAT_KEY, PRESENCE_KEY -> key + node;
     };
   }
 
@@ -94,15 +139,22 @@ final class Instance implements AutoCloseable {
     return id;
   }
 
-  Node agent() {
-    return agent;
+  /// The name of its node in the catalog.
+  String node() {
+    return agent == null ? Deployment.VIRTUAL_NODE : Deployment.name(agent);
+  }
+
+  private Answer put(String path, String body) {
+    return destination.get().put(secret(), path, body);
   }
 
   Subject subject() {
     if (registration.isKey()) {
       return Subject.KEYS;
     }
-    return Subject.SERVICE.isLocalTo(agent) ? Subject.SERVICE : Subject.REMOTE_SERVICE;
+    return agent == null || Subject.SERVICE.isLocalTo(agent)
+        ? Subject.SERVICE
+        : Subject.REMOTE_SERVICE;
   }
 
   /// The port of the present backend.
@@ -116,6 +168,9 @@ final class Instance implements AutoCloseable {
   }
 
   Expectation expectation(Reachability reachability) {
+    if (agent == null) {
+      return agentlessExpectation(reachability);
+    }
     if (!reachability.reachesLeader(agent) && registration != Registration.SERVER_PROBED_KEY) {
       // Gossip reports a dead agent, but not one that merely cannot report.
       return deployment.isDown(agent) && !registration.isKey()
@@ -129,6 +184,18 @@ final class Instance implements AutoCloseable {
     boolean cannotRecover =
         registrationTokenDeleted && !registration.isKey() && evidence() == Evidence.PROBE;
     return cannotRecover ? Expectation.EITHER : Expectation.LISTED;
+  }
+
+  /// No agent and no former token matters, except that only one agent knows of a lost presence. It
+  /// forgets the loss when it restarts.
+  private Expectation agentlessExpectation(Reachability reachability) {
+    if (state == State.DEAD
+        && witness != null
+        && (!reachability.reachesLeader(witness.agent())
+            || deployment.starts(witness.agent()) != witness.starts())) {
+      return Expectation.EITHER;
+    }
+    return state == State.RUNNING ? Expectation.LISTED : Expectation.OMITTED;
   }
 
   private Evidence evidence() {
@@ -154,6 +221,8 @@ final class Instance implements AutoCloseable {
               Action.KILL,
               Action.HANG,
               Action.HANG,
+              Action.RECONNECT,
+              Action.RECONNECT,
               Action.DRAIN,
               Action.DEREGISTER,
               Action.REPLACE,
@@ -165,14 +234,16 @@ final class Instance implements AutoCloseable {
   }
 
   private boolean isPossible(Action action, Reachability reachability) {
-    boolean reachable = reachability.acceptsChanges(agent);
+    boolean reachable =
+        agent == null ? reachability.leader().isPresent() : reachability.acceptsChanges(agent);
     return switch (action) {
       case HANG -> evidence() != Evidence.PRESENCE;
       case RESUME -> true;
+      case RECONNECT -> reachable && registration == Registration.AGENTLESS_PRESENCE;
       // Only the TTL of an hour would end a presence whose loss the agent cannot report.
       case KILL ->
           evidence() != Evidence.PRESENCE
-              || (registration.isKey() ? reachable : !deployment.isDown(agent));
+              || (registration.isKey() || agent == null ? reachable : !deployment.isDown(agent));
       case DRAIN -> reachable && !registration.isKey();
       case REPLACE, RECREATE, END_DRAIN, DEREGISTER -> reachable;
     };
@@ -183,12 +254,21 @@ final class Instance implements AutoCloseable {
   }
 
   private void take(Action action) {
+    if (agent == null
+        && backend != null
+        && (action == Action.REPLACE || action == Action.RECREATE)) {
+      backend.stopReconnecting(); // a new request would supersede that of its successor
+    }
     state =
         switch (action) {
           case REPLACE -> replace();
           case RECREATE -> {
             deregister();
             yield replace();
+          }
+          case RECONNECT -> {
+            backend().reconnect();
+            yield State.RUNNING;
           }
           case HANG -> {
             backend().setHung(true);
@@ -199,7 +279,11 @@ final class Instance implements AutoCloseable {
             yield State.RUNNING;
           }
           case KILL -> {
-            backend().awaitPresence();
+            witness =
+                backend()
+                    .awaitPresence()
+                    .map(it -> new Witness(it, deployment.starts(it)))
+                    .orElse(null);
             backend().close();
             yield State.DEAD;
           }
@@ -222,7 +306,7 @@ final class Instance implements AutoCloseable {
     Backend former = backend;
     String heartbeat =
         registration.isKey() ? "/v1/kv-heartbeat/backends/" : "/v1/agent/check/pass/service:";
-    Backend next = new Backend(agent, heartbeat + id, this::secret);
+    Backend next = new Backend(destination, heartbeat + id, this::secret);
     backend = next;
     port = next.port();
     ports.add(port);
@@ -255,7 +339,7 @@ final class Instance implements AutoCloseable {
                       ? "interval=1s&timeout=900ms&http=" + Client.escape(url)
                       : "check-ttl=" + registration.ttl(),
                   registration == Registration.SERVER_PROBED_KEY ? "&probe-from=servers" : "");
-      succeed("write " + this, () -> client.put(path, Integer.toString(port)));
+      succeed("write " + this, () -> put(path, Integer.toString(port)));
       return;
     }
     String check =
@@ -268,21 +352,28 @@ final class Instance implements AutoCloseable {
     if (registration == Registration.CONFIGURED_SERVICE) {
       configure("{\"service\":{%s,\"token\":\"%s\"}}".formatted(fields, secret()));
     } else {
-      succeed(
-          "register " + this, () -> client.put("/v1/agent/service/register", "{" + fields + "}"));
+      succeed("register " + this, () -> put("/v1/agent/service/register", "{" + fields + "}"));
     }
   }
 
   private void deregister() {
     if (registration.isKey()) {
-      succeed("delete " + this, () -> client.delete("/v1/kv/backends/" + id));
+      succeed(
+          "delete " + this,
+          () ->
+              destination
+                  .get()
+                  .agent()
+                  .client()
+                  .withToken(this::secret)
+                  .delete("/v1/kv/backends/" + id));
     } else if (registration == Registration.CONFIGURED_SERVICE) {
       configure("{}");
     } else {
       succeed(
           "deregister " + this,
           () -> {
-            Answer answer = client.put("/v1/agent/service/deregister/" + id, "");
+            Answer answer = put("/v1/agent/service/deregister/" + id, "");
             return answer instanceof Answer.Reply reply && reply.status() == 404
                 ? new Answer.Reply(200, 0, "deregistered by an earlier attempt")
                 : answer;
@@ -291,18 +382,19 @@ final class Instance implements AutoCloseable {
   }
 
   private void configure(String json) {
-    Path file = deployment.configDirectory(agent).resolve(id + ".json");
+    Node owner = Objects.requireNonNull(agent);
+    Path file = deployment.configDirectory(owner).resolve(id + ".json");
     try {
       Files.writeString(file, json);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    succeed("reload for " + this, () -> agent.client().put("/v1/agent/reload", ""));
+    succeed("reload for " + this, () -> owner.client().put("/v1/agent/reload", ""));
   }
 
   private State setMaintenance(boolean enable) {
     String path = "/v1/agent/service/maintenance/%s?enable=%s".formatted(id, enable);
-    succeed("set the maintenance mode of " + this, () -> client.put(path, ""));
+    succeed("set the maintenance mode of " + this, () -> put(path, ""));
     return enable ? State.DRAINING : State.RUNNING;
   }
 
@@ -328,6 +420,6 @@ final class Instance implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "%s (%s on %s)".formatted(id, registration, Deployment.name(agent));
+    return "%s (%s on %s)".formatted(id, registration, node());
   }
 }

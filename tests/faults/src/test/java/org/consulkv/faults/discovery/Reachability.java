@@ -33,6 +33,13 @@ record Reachability(Deployment deployment, Optional<Node> leader) {
     return reachesLeader(agent, "dc1");
   }
 
+  /// The agents of `dc1` that pass a load balancer's readiness check.
+  List<Node> readyAgents() {
+    return deployment.agents().stream()
+        .filter(agent -> Subject.SERVICE.isLocalTo(agent) && reachesLeader(agent))
+        .toList();
+  }
+
   /// The servers of `dc1` through which the agent reaches their leader.
   private List<Node> routes(Node agent) {
     return deployment.peers(agent).stream()

@@ -6,6 +6,9 @@ enum Registration {
   PROBED_SERVICE(false, Evidence.PROBE),
   HEARTBEAT_SERVICE(false, Evidence.HEARTBEATS),
   PRESENCE_SERVICE(false, Evidence.PRESENCE),
+  AGENTLESS_PROBED(false, Evidence.PROBE),
+  AGENTLESS_HEARTBEAT(false, Evidence.HEARTBEATS),
+  AGENTLESS_PRESENCE(false, Evidence.PRESENCE),
   PROBED_KEY(true, Evidence.PROBE),
   SERVER_PROBED_KEY(true, Evidence.PROBE),
   HEARTBEAT_KEY(true, Evidence.HEARTBEATS),
@@ -32,6 +35,11 @@ enum Registration {
 
   boolean isKey() {
     return key;
+  }
+
+  /// Whether the instance belongs to no agent, so that its requests go through a [Balancer].
+  boolean isAgentless() {
+    return this == AGENTLESS_PROBED || this == AGENTLESS_HEARTBEAT || this == AGENTLESS_PRESENCE;
   }
 
   Evidence evidence() {
