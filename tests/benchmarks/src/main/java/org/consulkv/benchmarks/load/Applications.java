@@ -12,10 +12,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.consulkv.testkit.machine.RandomBalancer;
+import org.jspecify.annotations.Nullable;
 
-/// A [SmallCluster] with a second client agent, and the programs of `tests/applications` that run
-/// on it: backends on one agent, and a caller on the other. Their class path is in the file that
-/// the property `applications` names.
+/// A cluster, and the programs of `tests/applications` that run on it: backends and a caller. Their
+/// class path is in the file that the property `applications` names.
 ///
 /// Threading: confined to one thread, except that another one appends the caller's results.
 final class Applications implements AutoCloseable {
@@ -26,6 +27,7 @@ final class Applications implements AutoCloseable {
   private final Path consul;
   private final SmallCluster cluster;
   private final ServerProcess callerAgent;
+  private final @Nullable RandomBalancer balancer;
   private final Path folder = Files.createTempDirectory("consul-applications");
   private final Path log = folder.resolve("log");
   private final List<Process> processes = new ArrayList<>();
@@ -34,15 +36,48 @@ final class Applications implements AutoCloseable {
   /// @param text the answer, or the error
   record Call(long endNanos, boolean failed, String text) {}
 
-  Applications(Path consul) throws IOException {
+  interface Launcher {
+    Applications start(Path consul) throws IOException;
+  }
+
+  private Applications(
+      Path consul,
+      SmallCluster cluster,
+      ServerProcess callerAgent,
+      @Nullable RandomBalancer balancer)
+      throws IOException {
     this.consul = consul;
-    cluster = SmallCluster.start(consul);
+    this.cluster = cluster;
+    this.callerAgent = callerAgent;
+    this.balancer = balancer;
+  }
+
+  /// Starts a [SmallCluster] for the backends, and a second client agent for the caller.
+  static Applications withClientAgents(Path consul) throws IOException {
+    SmallCluster cluster = SmallCluster.start(consul);
     try {
-      String name = "\"node_name\": \"caller\", ";
-      callerAgent =
-          ServerProcess.client(consul, cluster.servers().leader(), name + ServerProcess.DEFAULTS);
+      String settings = "\"node_name\": \"caller\", " + ServerProcess.DEFAULTS;
+      return new Applications(
+          consul,
+          cluster,
+          ServerProcess.client(consul, cluster.servers().leader(), settings),
+          null);
     } catch (IOException e) {
       cluster.close();
+      throw e;
+    }
+  }
+
+  /// Starts three servers with agentless registration. Each connection of a program goes to a
+  /// random one.
+  static Applications behindBalancer(Path consul) throws IOException {
+    var servers = ThreeServers.start(consul, ServerProcess.DEFAULTS + AgentlessInstances.SETTING);
+    try {
+      var balancer = new RandomBalancer(servers.all().stream().map(ServerProcess::http).toList());
+      return new Applications(
+          consul, new SmallCluster(servers, null), servers.all().getFirst(), balancer);
+    } catch (IOException e) {
+      servers.close();
       throw e;
     }
   }
@@ -61,6 +96,15 @@ final class Applications implements AutoCloseable {
 
   ServerProcess callerAgent() {
     return callerAgent;
+  }
+
+  /// The port at which the caller reaches the HTTP API.
+  int callerPort() {
+    return port(callerAgent);
+  }
+
+  private int port(ServerProcess agent) {
+    return balancer == null ? agent.http().getPort() : balancer.port();
   }
 
   /// Returns the command that runs a class of `tests/applications`.
@@ -170,9 +214,9 @@ final class Applications implements AutoCloseable {
 
   private ProcessBuilder builder(List<String> command, ServerProcess agent) {
     ProcessBuilder builder = Programs.builder(folder, command);
-    builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + agent.http().getPort());
+    builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + port(agent));
     builder.environment().put("SPRING_CLOUD_CONSUL_HOST", "127.0.0.1");
-    builder.environment().put("SPRING_CLOUD_CONSUL_PORT", "" + agent.http().getPort());
+    builder.environment().put("SPRING_CLOUD_CONSUL_PORT", "" + port(agent));
     return builder;
   }
 
@@ -189,6 +233,7 @@ final class Applications implements AutoCloseable {
     }
     try (cluster;
         callerAgent;
+        balancer;
         var files = Files.list(folder)) {
       for (Path file : files.toList()) {
         Files.delete(file);

@@ -4,8 +4,6 @@ import static org.consulkv.benchmarks.load.LargeCatalog.LARGE;
 import static org.consulkv.benchmarks.load.LargeCatalog.smallService;
 
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +22,6 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 ///
 /// Threading: confined to one thread.
 final class CatalogLookups implements AutoCloseable {
-  private static final Duration DNS_TIMEOUT = Duration.ofMinutes(1);
   private static final int LEAST_LOOKUPS = 3;
 
   /// A prime, so that consecutive lookups are about services far from each other.
@@ -32,8 +29,7 @@ final class CatalogLookups implements AutoCloseable {
 
   private final LargeCatalog catalog;
   private final Client client;
-  private final DatagramSocket dns = new DatagramSocket();
-  private final byte[] received = new byte[1 << 16];
+  private final DnsClient dns;
   private int changes;
 
   private static final class Cost {
@@ -63,8 +59,7 @@ final class CatalogLookups implements AutoCloseable {
   CatalogLookups(ServerProcess server, LargeCatalog catalog) throws IOException {
     this.catalog = catalog;
     client = Client.connect(server.http());
-    dns.connect(server.dns());
-    dns.setSoTimeout((int) DNS_TIMEOUT.toMillis());
+    dns = new DnsClient(server);
   }
 
   /// Returns a line for each kind of lookup. The two servers are measured alternately, so that
@@ -104,7 +99,7 @@ final class CatalogLookups implements AutoCloseable {
     kinds.put("DNS, the large service", new Kind(ofLarge, srv(_ -> LARGE)));
     kinds.put(
         "DNS, an unknown address",
-        new Kind(ofAny, _ -> ask("1.0.168.192.in-addr.arpa", DnsThroughput.Type.PTR)));
+        new Kind(ofAny, _ -> dns.ask("1.0.168.192.in-addr.arpa", DnsThroughput.Type.PTR)));
     kinds.put("list of services", new Kind(ofAny, get("/v1/catalog/services")));
     kinds.put("usage", new Kind(ofAny, get("/v1/operator/usage")));
     kinds.put("metrics", new Kind(ofAny, get("/v1/agent/metrics?format=prometheus")));
@@ -130,23 +125,7 @@ final class CatalogLookups implements AutoCloseable {
   }
 
   private Lookup srv(IntFunction<String> service) {
-    return number -> {
-      long bytes = ask(service.apply(number) + ".service.consul", DnsThroughput.Type.SRV);
-      if (ByteBuffer.wrap(received).getShort(6) == 0) {
-        throw new IOException("no records for " + service.apply(number));
-      }
-      return bytes;
-    };
-  }
-
-  private long ask(String name, DnsThroughput.Type type) throws IOException {
-    ByteBuffer question = DnsThroughput.question(name, type);
-    byte[] message = new byte[question.remaining()];
-    question.get(message);
-    dns.send(new DatagramPacket(message, message.length));
-    var response = new DatagramPacket(received, received.length);
-    dns.receive(response);
-    return response.getLength();
+    return number -> dns.resolveService(service.apply(number));
   }
 
   private void changeAndAsk(Kind kind, Cost cost) throws IOException {

@@ -67,7 +67,7 @@ enum FailedCalls implements Scenario {
   public Map<String, Measurement> rows(Setting setting) throws IOException {
     boolean isStock = this == SPRING_CLOUD_CONSUL || this == SPRING_CLOUD_CONSUL_PASSING;
     Path consul = isStock ? Path.of(RealConsul.executable()) : setting.consul();
-    try (var applications = new Applications(consul)) {
+    try (var applications = Applications.withClientAgents(consul)) {
       List<Integer> ports = Stream.generate(FreePort::next).limit(BACKENDS).toList();
       List<Process> backends = new ArrayList<>();
       for (int port : ports) {

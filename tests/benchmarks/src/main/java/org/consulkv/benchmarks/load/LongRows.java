@@ -42,7 +42,13 @@ final class LongRows {
     for (FailedCalls calls : FailedCalls.values()) {
       rows.put(calls.row, calls);
     }
-    rows.put("calls-presence", new PresenceDelay());
+    rows.put("calls-presence", new PresenceDelay(Applications::withClientAgents));
+    rows.put("calls-presence-agentless", new PresenceDelay(Applications::behindBalancer));
+    rows.put(
+        "agentless-heartbeats",
+        new AgentlessHeartbeats(
+            Integer.getInteger("instances", 10_000), duration(Duration.ofSeconds(60))));
+    rows.put("agentless-costs", new AgentlessCosts(Integer.getInteger("instances", 100_000)));
     return rows;
   }
 

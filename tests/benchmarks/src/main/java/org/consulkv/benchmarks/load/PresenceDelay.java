@@ -19,8 +19,8 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 import org.consulkv.testkit.machine.FreePort;
 
 /// A process that has registered with the Java client is killed: the time from the signal until a
-/// blocking query on another agent has the change, and until a balancer there avoids the instance.
-final class PresenceDelay implements Scenario {
+/// blocking query of the caller has the change, and until its balancer avoids the instance.
+record PresenceDelay(Applications.Launcher launcher) implements Scenario {
   private static final int KILLS = Integer.getInteger("kills", 10);
 
   /// Lets the new process finish its start, and the query reach the servers.
@@ -30,7 +30,7 @@ final class PresenceDelay implements Scenario {
   public Map<String, Measurement> rows(Setting setting) throws IOException {
     List<Long> watcher = new ArrayList<>();
     List<Long> balancer = new ArrayList<>();
-    try (var applications = new Applications(setting.consul())) {
+    try (var applications = launcher.start(setting.consul())) {
       applications.awaitPassing(0);
       applications.startCaller(Applications.java("HttpCaller", "watch"));
       for (int i = 0; i < KILLS; i++) {
@@ -41,7 +41,7 @@ final class PresenceDelay implements Scenario {
             "the balancer to have the instance", start, call -> call.text().equals("some"));
         applications.awaitPassing(1);
         CompletableFuture<Long> noticed =
-            CompletableFuture.supplyAsync(() -> awaitNone(applications.callerAgent()));
+            CompletableFuture.supplyAsync(() -> awaitNone(applications.callerPort()));
         LockSupport.parkNanos(SETTLE.toNanos());
 
         long kill = System.nanoTime();
@@ -62,8 +62,8 @@ final class PresenceDelay implements Scenario {
   }
 
   /// Sends blocking queries until no instance is passing, and returns the time of that response.
-  private static long awaitNone(ServerProcess agent) {
-    String url = "http://127.0.0.1:" + agent.http().getPort() + Applications.PASSING + "&index=";
+  private static long awaitNone(int port) {
+    String url = "http://127.0.0.1:" + port + Applications.PASSING + "&index=";
     try {
       for (String index = "0"; ; ) {
         URLConnection query = URI.create(url + index).toURL().openConnection();

@@ -98,6 +98,12 @@ final class ServerProcess implements AutoCloseable {
         freePort());
   }
 
+  /// A durable server whose registrations are agentless.
+  static ServerProcess agentless(Path consul) throws IOException {
+    return of(
+        consul, DURABLE + "\"bootstrap_expect\": 1, " + AgentlessInstances.SETTING, freePort());
+  }
+
   /// A durable server that offers its metrics to Prometheus.
   static ServerProcess withPrometheus(Path consul) throws IOException {
     String telemetry = "\"telemetry\": {\"prometheus_retention_time\": \"1m\"}, ";
@@ -139,7 +145,7 @@ final class ServerProcess implements AutoCloseable {
             .collect(Collectors.joining(", "));
     return of(
         consul,
-        (settings.equals(DEFAULTS) ? SERVER : DURABLE)
+        (settings.startsWith(DEFAULTS) ? SERVER : DURABLE)
             + settings
             + String.format(
                 Locale.ROOT,

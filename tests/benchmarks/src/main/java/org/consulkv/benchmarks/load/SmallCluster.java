@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 ///
-/// @param client null for etcd, which has no such agent
+/// @param client null if there is none, as with etcd
 record SmallCluster(ThreeServers servers, @Nullable ServerProcess client) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -35,7 +35,7 @@ record SmallCluster(ThreeServers servers, @Nullable ServerProcess client) implem
     }
   }
 
-  /// The client agent, or a follower of etcd in its place.
+  /// The client agent, or a follower in its place.
   ServerProcess agent() throws IOException {
     return client == null ? servers.follower() : client;
   }
