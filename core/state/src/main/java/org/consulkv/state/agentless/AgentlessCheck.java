@@ -12,12 +12,14 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
 
 /// How the leader runs a check of the virtual node. Its status is in the catalog, so a result
-/// changes this row only once. A maintenance check has no such row.
+/// changes this row only if it is the first, or opens a presence request. A maintenance check has
+/// no such row.
 ///
 /// @param registeredIndex distinguishes it from earlier registrations with the same id
 /// @param reported false until it has a result
+/// @param presence the id of its latest presence request; empty if there is none
 public record AgentlessCheck(
-    Definition definition, long registeredIndex, boolean reported, long index) {
+    Definition definition, long registeredIndex, boolean reported, String presence, long index) {
   /// Starts each [#registration]. No id of a key's own check does.
   public static final String REGISTRATION_PREFIX = "agentless:";
 

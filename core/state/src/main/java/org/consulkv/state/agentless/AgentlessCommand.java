@@ -51,9 +51,15 @@ public sealed interface AgentlessCommand extends Command {
   }
 
   /// Stores results, each for an [AgentlessCheck#registration] that still exists.
-  record Report(List<CheckResult> results) implements AgentlessCommand {
+  ///
+  /// @param presence the id of the presence request that the only result opens; empty for none
+  record Report(List<CheckResult> results, String presence) implements AgentlessCommand {
     public Report {
       results = List.copyOf(results);
+    }
+
+    public Report(List<CheckResult> results) {
+      this(results, "");
     }
   }
 

@@ -28,7 +28,7 @@ public final class AgentlessApply {
     return switch (command) {
       case Register register -> register(txn, register);
       case AgentlessCommand.Report report -> {
-        report.results().forEach(result -> store(txn, result));
+        report.results().forEach(result -> store(txn, result, report.presence()));
         yield AgentlessOutcome.DONE;
       }
       case AgentlessCommand.RemoveFailed remove -> removeFailed(txn, remove.failures());
@@ -111,14 +111,16 @@ public final class AgentlessApply {
     if (!continues || !definition.isProbed()) {
       boolean reported = continues && old.orElseThrow().reported();
       txn.put(
-          AgentlessCheck.TABLE, new AgentlessCheck(definition, txn.index(), reported, txn.index()));
+          AgentlessCheck.TABLE,
+          new AgentlessCheck(definition, txn.index(), reported, "", txn.index()));
       addProbeBytes(
           txn, definition.probeBytes() - old.map(it -> it.definition().probeBytes()).orElse(0L));
     } else if (stored.orElseThrow().status().equals(Check.CRITICAL)) {
       AgentlessCheck row = old.orElseThrow();
       txn.put(
           AgentlessCheck.TABLE,
-          new AgentlessCheck(definition, row.registeredIndex(), row.reported(), txn.index()));
+          new AgentlessCheck(
+              definition, row.registeredIndex(), row.reported(), row.presence(), txn.index()));
     }
   }
 
@@ -146,7 +148,8 @@ public final class AgentlessApply {
         .toList();
   }
 
-  private static void store(Transaction txn, CheckResult result) {
+  /// @param opened empty to keep the stored presence request
+  private static void store(Transaction txn, CheckResult result, String opened) {
     AgentlessCheck check = AgentlessCheck.find(txn, result.ownId()).orElse(null);
     if (check == null) {
       return;
@@ -154,10 +157,12 @@ public final class AgentlessApply {
     check
         .row(txn)
         .ifPresent(row -> CheckApply.store(txn, row, check.statusFor(result), result.output()));
-    if (!check.reported()) {
+    String presence = opened.isEmpty() ? check.presence() : opened;
+    if (!check.reported() || !presence.equals(check.presence())) {
       txn.put(
           AgentlessCheck.TABLE,
-          new AgentlessCheck(check.definition(), check.registeredIndex(), true, txn.index()));
+          new AgentlessCheck(
+              check.definition(), check.registeredIndex(), true, presence, txn.index()));
     }
   }
 

@@ -94,22 +94,28 @@ public final class BindingApply {
         BindingTables.BINDINGS,
         new BoundKey(key, bound.binding(), "", bound.timeMillis(), txn.index()));
     txn.put(BindingTables.STATUSES, new OwnStatus(key, history, false, txn.index()));
-    txn.put(BindingTables.OUTPUTS, new OwnOutput(key, SUSPENDED, txn.index()));
+    txn.put(BindingTables.OUTPUTS, new OwnOutput(key, SUSPENDED, "", txn.index()));
   }
 
   /// Stores results. Those of checks that were removed or replaced meanwhile are skipped.
   static KvOutcome report(Transaction txn, ExtendedKvCommand.Report report) {
     for (ExtendedKvCommand.CheckResult result : report.results()) {
       txn.first(BindingTables.OWN_CHECK, new NodeScopedId(report.node(), result.ownId()))
-          .ifPresent(bound -> store(txn, bound.key(), result.statusFor(bound), result.output()));
+          .ifPresent(bound -> {
+            storeStatus(txn, bound.key(), result.statusFor(bound), result.output());
+            storeOutput(txn, bound.key(), result.output(), report.presence());
+          });
     }
     return KvOutcome.DONE;
   }
 
-  private static void store(Transaction txn, Key key, String status, String output) {
-    storeStatus(txn, key, status, output);
-    if (!txn.first(BindingTables.OUTPUT_ID, key).map(OwnOutput::output).orElse("").equals(output)) {
-      txn.put(BindingTables.OUTPUTS, new OwnOutput(key, output, txn.index()));
+  /// @param opened empty to keep the stored presence request
+  private static void storeOutput(Transaction txn, Key key, String output, String opened) {
+    OwnOutput old =
+        txn.first(BindingTables.OUTPUT_ID, key).orElseGet(() -> new OwnOutput(key, "", "", 0));
+    String presence = opened.isEmpty() ? old.presence() : opened;
+    if (!old.output().equals(output) || !old.presence().equals(presence)) {
+      txn.put(BindingTables.OUTPUTS, new OwnOutput(key, output, presence, txn.index()));
     }
   }
 

@@ -39,7 +39,9 @@ public final class BindingTables {
   public record OwnStatus(Key key, StatusHistory history, boolean reported, long index) {}
 
   /// The last output of a key's own check.
-  public record OwnOutput(Key key, String output, long index) {}
+  ///
+  /// @param presence the id of its latest presence request; empty if there is none
+  public record OwnOutput(Key key, String output, String presence, long index) {}
 
   public static final Index<BoundKey, Key> ID = Index.unique("id", BoundKey::key, Key::encoded);
 

@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +35,21 @@ public sealed interface ExtendedKvCommand extends Command {
   }
 
   /// Stores results of the own checks of keys that belong to one node.
-  record Report(String node, List<CheckResult> results) implements ExtendedKvCommand {
+  ///
+  /// @param presence the id of the presence request that the only result opens; empty for none
+  record Report(String node, List<CheckResult> results, String presence)
+      implements ExtendedKvCommand {
     public Report {
       results = List.copyOf(results);
+    }
+
+    public Report(String node, List<CheckResult> results) {
+      this(node, results, "");
+    }
+
+    @Override
+    public int requiredVersion() {
+      return presence.isEmpty() ? StateVersion.FIRST : StateVersion.LOGGED_PRESENCE;
     }
   }
 

@@ -144,15 +144,17 @@ class AgentlessFaultsTest {
   /// The TTLs are an hour and there are no other heartbeats, so nothing corrects a wrong status.
   @Test
   void ignoresALossOfPresenceThatArrivesAfterTheReconnection() throws IOException {
-    reconnectDuringPartition("app-follower", cluster.others(cluster.leader()).getFirst());
-    reconnectDuringPartition("app-leader", cluster.leader());
+    reconnectDuringPartition("app-follower", cluster.others(cluster.leader()).getFirst(), false);
+    reconnectDuringPartition("app-leader", cluster.leader(), false);
+    reconnectDuringPartition("app-election", cluster.others(cluster.leader()).getFirst(), true);
 
-    // A client replaces its request without a gap.
+    // A client replaces its request without a gap, and the leader changes in between.
     List<Node> followers = cluster.others(cluster.leader());
     List<Checked> moved = instanceAndKey("app-moved");
     List<PresenceRequest> former = open(followers.getFirst(), moved);
     List<PresenceRequest> latest = open(followers.getLast(), moved);
     expectHealthy(moved);
+    transferLeadership(followers.getLast());
     former.forEach(PresenceRequest::close);
 
     awaitExpiryOfOneTtl(); // agents repeat a report every few seconds
@@ -163,7 +165,10 @@ class AgentlessFaultsTest {
 
   /// Closes presence requests at a server that cannot report it, and opens some of them elsewhere.
   /// The others show that the server does report its losses once the partition has healed.
-  private void reconnectDuringPartition(String name, Node server) throws IOException {
+  ///
+  /// @param withElection whether the losses reach a leader that has not seen the reconnection
+  private void reconnectDuringPartition(String name, Node server, boolean withElection)
+      throws IOException {
     List<Checked> living = instanceAndKey(name);
     List<Checked> dead = instanceAndKey(name + "-dead");
     var requests = new ArrayList<>(open(server, living));
@@ -175,6 +180,9 @@ class AgentlessFaultsTest {
     requests.forEach(PresenceRequest::close);
     WriteAvailability.untilAllTakeWrites(cluster.others(server));
     open(cluster.others(server).getFirst(), living);
+    if (withElection) {
+      transferLeadership(cluster.others(server, cluster.leader()).getFirst());
+    }
     rejoin();
 
     awaitStatus(dead, "critical");
@@ -192,6 +200,18 @@ class AgentlessFaultsTest {
     cluster.network().heal();
     WriteAvailability.untilAllTakeWrites(cluster.nodes());
     balancer.setReady(cluster.nodes());
+  }
+
+  private void transferLeadership(Node to) {
+    String id =
+        KvJson.tree(to.client().get("/v1/agent/self").reply().body()).at("/Config/NodeID").asText();
+    Await.until(
+        TimeLimits.HANG,
+        () -> {
+          cluster.leader().client().post("/v1/operator/raft/transfer-leader?id=" + id, "");
+          return cluster.leader().equals(to);
+        },
+        () -> Deployment.name(to) + " is the leader" + cluster.tails());
   }
 
   /// Lets more than a TTL pass on the present leader, and shows that its timers run.

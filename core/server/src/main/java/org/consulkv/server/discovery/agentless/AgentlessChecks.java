@@ -87,6 +87,11 @@ public final class AgentlessChecks implements CheckSource {
     }
 
     @Override
+    public String storedPresence(StateView state) {
+      return current(state).map(AgentlessCheck::presence).orElse("");
+    }
+
+    @Override
     public String statusFor(CheckResult result) {
       return row.statusFor(result);
     }

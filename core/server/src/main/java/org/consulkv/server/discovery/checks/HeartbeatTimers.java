@@ -22,6 +22,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The deadlines of TTL checks during one leadership. A check gets its full TTL when it is first
 /// seen. Only results that change something are logged.
+///
+/// The opening of a presence request is such a change. The loss of the request before it may reach
+/// a later leader, which must know that it is superseded. While the state has an older version,
+/// only this leader knows.
 ///
 /// A heartbeat only moves its deadline, which takes constant time. Each deadline also has a place
 /// in a queue, at a time that is not after it. A visit at that time has one of these results:
@@ -76,13 +81,14 @@ final class HeartbeatTimers {
     /// Negative until this leader has received a heartbeat.
     private long heartbeatNanos = -1;
 
-    /// The latest presence request that this leader knows; empty if there is none.
-    private String request = "";
+    /// The latest presence request; empty if there is none.
+    private String request;
 
     /// The result of `lastReport` while that is in progress; null for an expiry.
     private @Nullable CheckResult proposed;
 
-    Deadline(LeaderCheck check, long dueNanos) {
+    Deadline(LeaderCheck check, long dueNanos, String request) {
+      this.request = request;
       id = check.id();
       this.check = check;
       this.dueNanos = dueNanos;
@@ -135,17 +141,21 @@ final class HeartbeatTimers {
     if (beat.isLoss() && output.isPresent()) {
       return deadline.lastReport;
     }
-    if (output.isEmpty()) {
+    boolean logsRequest = !beat.isLoss() && state.get().version() >= StateVersion.LOGGED_PRESENCE;
+    String opened = logsRequest ? beat.request() : "";
+    boolean essential = output.isEmpty() || !opened.isEmpty();
+    if (essential) {
       context.limiter().admitEssentialWrite(context.caller());
     }
-    if (output.isEmpty()
-        || (!output.get().equals(beat.output()) && context.limiter().tryAdmit(context.caller()))) {
+    if (essential
+        || (!output.orElseThrow().equals(beat.output())
+            && context.limiter().tryAdmit(context.caller()))) {
       var result = new CheckResult(check.id(), beat.status(), beat.output());
       deadline.proposed = result;
-      deadline.lastReport = writes.propose(check.reporter().report(List.of(result)));
+      deadline.lastReport = writes.propose(check.reporter().report(List.of(result), opened));
     }
-    // A new status that was refused, as for lack of memory, must not prolong the old one.
-    boolean isRefused = output.isEmpty() && deadline.lastReport.isCompletedExceptionally();
+    // A new status or request that was refused, as for lack of memory, leaves the old one as it is.
+    boolean isRefused = essential && deadline.lastReport.isCompletedExceptionally();
     if (!beat.isLoss() && !isRefused) {
       restart(deadline, beat.request());
     }
@@ -242,7 +252,9 @@ final class HeartbeatTimers {
   private Deadline deadline(LeaderCheck check) {
     Deadline deadline = deadlines.get(check.id());
     if (deadline == null) {
-      deadline = new Deadline(check, nowNanos() + firstTtl(check).toNanos());
+      deadline =
+          new Deadline(
+              check, nowNanos() + firstTtl(check).toNanos(), check.storedPresence(state.get()));
       deadlines.put(check.id(), deadline);
       enqueue(deadline, deadline.dueNanos);
     }

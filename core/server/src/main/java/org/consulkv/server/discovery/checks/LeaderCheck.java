@@ -21,6 +21,9 @@ public interface LeaderCheck {
   /// Empty before the first result.
   Optional<CheckResult> storedResult(StateView state);
 
+  /// The id of the latest presence request in the log; empty if there is none.
+  String storedPresence(StateView state);
+
   /// The status that a result leads to; see [CheckResult#status].
   String statusFor(CheckResult result);
 
@@ -38,6 +41,11 @@ public interface LeaderCheck {
 
   /// Creates the command that stores results.
   interface Reporter {
-    Command report(List<CheckResult> results);
+    /// @param presence the id of the presence request that the only result opens; empty for none
+    Command report(List<CheckResult> results, String presence);
+
+    default Command report(List<CheckResult> results) {
+      return report(results, "");
+    }
   }
 }

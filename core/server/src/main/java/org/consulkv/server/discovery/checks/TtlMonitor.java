@@ -82,7 +82,7 @@ public final class TtlMonitor {
 
   /// Restarts the TTL, and completes when the state has this result. That is free of the token's
   /// rate limit only if it changes nothing. Beyond the limit, a new output is left out, and a new
-  /// status is refused.
+  /// status or presence request is refused.
   ///
   /// The [loss of presence][PresenceOutput] does not restart the TTL, and does not hide an earlier
   /// failure. It is ignored if a later request for the check has opened, or if there was a

@@ -113,6 +113,14 @@ public final class KeyChecks implements CheckSource {
     }
 
     @Override
+    public String storedPresence(StateView state) {
+      return state
+          .first(BindingTables.OUTPUT_ID, bound.key(), WatchSet.NONE)
+          .map(BindingTables.OwnOutput::presence)
+          .orElse("");
+    }
+
+    @Override
     public String statusFor(CheckResult result) {
       return result.statusFor(bound);
     }
@@ -130,8 +138,8 @@ public final class KeyChecks implements CheckSource {
 
   private record OfNode(String node) implements LeaderCheck.Reporter {
     @Override
-    public Command report(List<CheckResult> results) {
-      return new ExtendedKvCommand.Report(node, results);
+    public Command report(List<CheckResult> results, String presence) {
+      return new ExtendedKvCommand.Report(node, results, presence);
     }
   }
 }

@@ -113,6 +113,20 @@ class AgentlessChecksTest {
   }
 
   @Test
+  void aNewLeaderKnowsWhichRequestIsTheLatest() {
+    web.start("a", ZERO);
+    web.send("a", Beat.of(PASSING, "").opening("first"));
+    web.send("a", Beat.of(PASSING, "").opening("second"));
+    web.send("a", Beat.of(PASSING, "a new output"));
+    node.log.lead(false);
+    node.log.lead(true);
+    web.send("a", Beat.loss("first", ZERO));
+    assertThat(web.status("a")).contains(PASSING);
+    web.send("a", Beat.loss("second", ZERO));
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  @Test
   void refusesTheLossOfAnEarlierRegistration() {
     web.start("a", ZERO);
     var loss = new AgentlessOperations.Heartbeat("a", web.registration("a"), Beat.loss("r", ZERO));

@@ -15,6 +15,9 @@ import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.Beat;
+import org.consulkv.server.discovery.membership.FakeClusterMembers;
+import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.health.KeyFailure;
@@ -87,7 +90,48 @@ class CriticalKeyReaperTest {
   }
 
   private void reportLoss(Duration age) {
-    node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), "", Beat.loss("", age))).join();
+    send(Beat.loss("", age));
+  }
+
+  private void send(Beat beat) {
+    node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), "", beat)).join();
+  }
+
+  @Test
+  void aNewLeaderKnowsWhichPresenceRequestIsTheLatest() {
+    keys.put("a", BoundKeys.ttl(TTL, Duration.ZERO));
+    send(Beat.of(PASSING, "").opening("first"));
+    send(Beat.of(PASSING, "").opening("second"));
+    send(Beat.of(PASSING, "a new output"));
+    node.log.lead(false);
+    node.log.lead(true);
+
+    send(Beat.loss("first", Duration.ZERO));
+    assertThat(keys.health("a").status()).isEqualTo(PASSING);
+
+    send(Beat.loss("second", Duration.ZERO));
+    assertThat(keys.health("a").status()).isEqualTo(CRITICAL);
+  }
+
+  @Test
+  void aPresenceRequestDoesNotRaiseTheStateVersion() {
+    int version = StateVersion.OF_PREVIOUS_RELEASE;
+    var older =
+        new BoundKeys(
+            new TestServer(ClusterMembers.alone(FakeClusterMembers.supporting("old", version))));
+    older.put("a", BoundKeys.ttl(TTL, Duration.ZERO));
+    Beat passing = Beat.of(PASSING, "");
+
+    for (Beat beat :
+        List.of(
+            passing.opening("first"),
+            passing.opening("second"),
+            Beat.loss("first", Duration.ZERO))) {
+      older.node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), "", beat)).join();
+    }
+
+    assertThat(older.health("a").status()).isEqualTo(PASSING);
+    assertThat(older.node.store.snapshot().version()).isEqualTo(version);
   }
 
   @Test
