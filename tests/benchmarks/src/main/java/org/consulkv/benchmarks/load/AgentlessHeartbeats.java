@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 import org.consulkv.benchmarks.load.Workload.Setting;
 
@@ -110,22 +111,25 @@ record AgentlessHeartbeats(int instances, Duration window) implements Scenario {
     ServerProcess leader = servers.leader();
     ServerProcess survivor = servers.follower();
     requireAllPassing(leader);
-    long index = leader.raft("last_log_index");
+    long index = modifyIndexes(leader).max().orElseThrow();
     long failed = senders.failed.sum();
     leader.kill();
     Client.awaitOk(survivor, Requests.put("bench/first").with(1));
     pause(TTL.multipliedBy(2));
-    long changed =
-        MODIFY_INDEX
-            .matcher(survivor.text(CHECKS))
-            .results()
-            .filter(found -> Long.parseLong(found.group(1)) > index)
-            .count();
+    long changed = modifyIndexes(survivor).filter(it -> it > index).count();
     return Measurement.of(
         (double) changed,
         "%d instances turned critical | | %d heartbeats failed",
         changed,
         senders.failed.sum() - failed);
+  }
+
+  /// These are indexes of the state. Those of the log are lower, because an entry holds a batch.
+  private static LongStream modifyIndexes(ServerProcess server) throws IOException {
+    return MODIFY_INDEX
+        .matcher(server.text(CHECKS))
+        .results()
+        .mapToLong(found -> Long.parseLong(found.group(1)));
   }
 
   private void requireAllPassing(ServerProcess server) throws IOException {
