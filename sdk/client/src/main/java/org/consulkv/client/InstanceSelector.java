@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -12,18 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which instance gets a call.
 ///
-/// **Candidates** are the instances that are not ejected, and of those the ones in the caller's
-/// zone. A condition that would leave none is skipped.
+/// **Candidates** are the instances that the [OutlierDetector] has not ejected, and of those the
+/// ones in the caller's zone. A condition that would leave none is skipped.
 ///
 /// **Selection** is smooth weighted round robin. For each call, every candidate earns its share as
 /// credit, and the richest one pays for the call. Credits start at random, so that processes do not
 /// all call the same instance first.
-///
-/// **Ejection** follows a number of consecutive failures. The count remains, so one more failure
-/// after the ejection starts one of twice the time; a success resets both. Outcomes during an
-/// ejection are those of earlier calls, and are ignored. If the last instance would be ejected, the
-/// fault is probably not that of the instances, and all are readmitted. Keeping only the last one
-/// would send it the whole load when the fault ends.
 ///
 /// **Slow start** withholds a shrinking part of the weight of an instance that was not in the first
 /// list. In a rolling restart most instances are new, and the oldest would get nearly all calls. So
@@ -37,6 +32,7 @@ final class InstanceSelector {
   private final LoadBalancer.Options options;
   private final LongSupplier clockNanos;
   private final DoubleSupplier random;
+  private final OutlierDetector<Id> outliers;
   private Map<Id, Backend> backends = Map.of();
   private boolean hasList;
 
@@ -52,6 +48,7 @@ final class InstanceSelector {
     this.options = options;
     this.clockNanos = clockNanos;
     this.random = random;
+    outliers = new OutlierDetector<>(options, clockNanos);
   }
 
   void update(List<ServiceInstance> instances) {
@@ -63,6 +60,7 @@ final class InstanceSelector {
       updated.put(Id.of(instance), backend);
     }
     backends = updated;
+    outliers.update(updated.keySet());
     hasList = true;
   }
 
@@ -74,7 +72,8 @@ final class InstanceSelector {
             .filter(entry -> !skipped.contains(entry.getKey()))
             .map(Map.Entry::getValue)
             .toList();
-    candidates = prefer(candidates, backend -> !backend.isEjected(now));
+    Set<Id> ejected = outliers.updateEjections();
+    candidates = prefer(candidates, backend -> !ejected.contains(Id.of(backend.instance)));
     if (!options.zone().isEmpty()) {
       candidates = prefer(candidates, backend -> backend.zone().equals(options.zone()));
     }
@@ -101,19 +100,15 @@ final class InstanceSelector {
     return Optional.of(richest.instance);
   }
 
+  void started(ServiceInstance instance) {
+    outliers.started(Id.of(instance));
+  }
+
   void record(ServiceInstance instance, boolean succeeded) {
-    long now = clockNanos.getAsLong();
-    Backend backend = backends.get(Id.of(instance));
-    if (backend == null || options.failureLimit() == 0 || backend.isEjected(now)) {
-      return;
-    }
     if (succeeded) {
-      backend.readmit();
-    } else if (++backend.failures >= options.failureLimit()) {
-      backend.eject(now);
-      if (backends.values().stream().allMatch(each -> each.isEjected(now))) {
-        backends.values().forEach(Backend::readmit);
-      }
+      outliers.succeeded(Id.of(instance));
+    } else {
+      outliers.failed(Id.of(instance));
     }
   }
 
@@ -128,11 +123,6 @@ final class InstanceSelector {
         hasList ? TimeUnit.NANOSECONDS.convert(options.slowStart()) : 0;
     private ServiceInstance instance;
     private double credit = random.getAsDouble();
-    private int failures;
-    private long ejectedNanos;
-
-    /// The length of the last ejection; 0 after a success.
-    private double ejectionNanos;
 
     Backend(ServiceInstance instance) {
       this.instance = instance;
@@ -147,22 +137,6 @@ final class InstanceSelector {
       return remaining <= 0
           ? 0
           : instance.weight() * (1 - FIRST_SHARE) * remaining / slowStartNanos;
-    }
-
-    boolean isEjected(long now) {
-      return ejectionNanos > 0 && (double) (now - ejectedNanos) < ejectionNanos;
-    }
-
-    void eject(long now) {
-      double first = (double) TimeUnit.NANOSECONDS.convert(options.ejectionTime());
-      double max = (double) TimeUnit.NANOSECONDS.convert(options.maxEjectionTime());
-      ejectedNanos = now;
-      ejectionNanos = Math.min(max, Math.max(first, 2 * ejectionNanos));
-    }
-
-    void readmit() {
-      failures = 0;
-      ejectionNanos = 0;
     }
   }
 }

@@ -39,13 +39,17 @@ public final class LoadBalancer implements Watch {
   /// @param maxEjectionTime the limit of that time
   /// @param slowStart the time in which the share of a new instance grows from a tenth to its full
   ///   weight; zero for none
+  /// @param stallTime the time after which `failureLimit` calls without an answer eject an instance
+  ///   until it answers; zero for never. It applies to [LoadBalancer#call], and cancels no call
   public record Options(
       String zone,
       int failureLimit,
       Duration ejectionTime,
       Duration maxEjectionTime,
-      Duration slowStart) {
-    /// No zone and no slow start. Three failed calls eject an instance for 5 seconds to 1 minute.
+      Duration slowStart,
+      Duration stallTime) {
+    /// No zone and no slow start. Three calls that fail, or get no answer for a second, eject an
+    /// instance for 5 seconds to 1 minute.
     public static final Options DEFAULT =
         new Options("", 3, Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ZERO);
 
@@ -59,26 +63,42 @@ public final class LoadBalancer implements Watch {
         throw new IllegalArgumentException("maxEjectionTime must be at least ejectionTime");
       }
       Transport.requireNotNegative("slowStart", slowStart);
+      Transport.requireNotNegative("stallTime", stallTime);
+    }
+
+    /// Creates settings with a stall time of one second.
+    public Options(
+        String zone,
+        int failureLimit,
+        Duration ejectionTime,
+        Duration maxEjectionTime,
+        Duration slowStart) {
+      this(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, Duration.ofSeconds(1));
     }
 
     /// Returns a copy that prefers this zone.
     public Options withZone(String zone) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart);
+      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
     }
 
     /// Returns a copy that ejects an instance after this many consecutive failed calls.
     public Options withFailureLimit(int failureLimit) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart);
+      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
     }
 
     /// Returns a copy with these times for the first and the longest ejection.
     public Options withEjectionTime(Duration first, Duration max) {
-      return new Options(zone, failureLimit, first, max, slowStart);
+      return new Options(zone, failureLimit, first, max, slowStart, stallTime);
+    }
+
+    /// Returns a copy with this stall time.
+    public Options withStallTime(Duration stallTime) {
+      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
     }
 
     /// Returns a copy with this time for the slow start.
     public Options withSlowStart(Duration slowStart) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart);
+      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
     }
   }
 
@@ -111,7 +131,7 @@ public final class LoadBalancer implements Watch {
       throws E, InterruptedException {
     List<ServiceInstance> tried = new ArrayList<>();
     List<Exception> failures = new ArrayList<>();
-    ServiceInstance instance = next().orElseThrow(this::noInstance);
+    ServiceInstance instance = startCall(tried).orElseThrow(this::noInstance);
     while (true) {
       try {
         T result = call.run(instance);
@@ -123,7 +143,7 @@ public final class LoadBalancer implements Watch {
         }
         failed(instance);
         tried.add(instance);
-        Optional<ServiceInstance> other = couldNotConnect(e) ? select(tried) : Optional.empty();
+        Optional<ServiceInstance> other = couldNotConnect(e) ? startCall(tried) : Optional.empty();
         if (other.isEmpty()) {
           failures.stream().filter(earlier -> !earlier.equals(e)).forEach(e::addSuppressed);
           throw e;
@@ -191,6 +211,12 @@ public final class LoadBalancer implements Watch {
 
   private synchronized Optional<ServiceInstance> select(List<ServiceInstance> excluded) {
     return selector.next(excluded);
+  }
+
+  private synchronized Optional<ServiceInstance> startCall(List<ServiceInstance> excluded) {
+    Optional<ServiceInstance> chosen = select(excluded);
+    chosen.ifPresent(selector::started);
+    return chosen;
   }
 
   private synchronized void update(List<ServiceInstance> healthy) {

@@ -347,7 +347,20 @@ final class ServiceRegistration implements Registration {
     service.put("Weights", Map.of("Passing", instance.weight(), "Warning", 1));
     String ttl = Transport.format(options.ttl());
     service.put(
-        "Check", Map.of("TTL", ttl, "Status", status, "DeregisterCriticalServiceAfter", "10m"));
+        "Check",
+        Map.of(
+            "CheckID",
+            "service:" + instance.id(),
+            "TTL",
+            ttl,
+            "Status",
+            status,
+            "DeregisterCriticalServiceAfter",
+            "10m"));
+    HttpCheck http = options.httpCheck();
+    if (http != null) {
+      service.put("Checks", List.of(definition(http)));
+    }
     // Older releases of Consul refuse Ports and Locality, even if they are empty.
     if (instance.ports().isEmpty()) {
       service.put("Port", instance.port());
@@ -358,6 +371,16 @@ final class ServiceRegistration implements Registration {
       service.put("Locality", Map.of("Region", instance.region(), "Zone", instance.zone()));
     }
     return service;
+  }
+
+  private Map<String, Object> definition(HttpCheck check) {
+    return Map.of(
+        "CheckID", "service:" + instance.id() + ":http",
+        "Name", "HTTP check of " + instance.name(),
+        "HTTP", check.url().toString(),
+        "Interval", Transport.format(check.interval()),
+        "Timeout", Transport.format(check.timeout()),
+        "TLSSkipVerify", check.tlsSkipVerify());
   }
 
   private List<Map<String, Object>> namedPorts() {

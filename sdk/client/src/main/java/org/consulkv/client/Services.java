@@ -85,6 +85,16 @@ public final class Services {
     return ChangeStream.ofInstances(reads, target(service, tags)).start(listener);
   }
 
+  /// Reports the sorted names of all services that the token may read before it returns, and then
+  /// each change from another thread. A service is listed even if no instance is healthy. Blocks
+  /// for one request. In an outage, the last names remain and the watch is stale.
+  ///
+  /// @throws ConsulException if the first request fails, and no state directory has the names
+  public Watch watchNames(Consumer<? super List<String>> listener) {
+    return reads.watch(
+        "/v1/catalog/services", json -> json.names().stream().sorted().toList(), listener);
+  }
+
   /// Returns a load balancer for the healthy instances with all these tags.
   public LoadBalancer balancer(String service, String... tags) {
     return balancer(service, LoadBalancer.Options.DEFAULT, tags);
