@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings for HTTPS connections to agents.
 ///
-/// Threading: confined to the thread of the builder.
+/// Threading: confined to the thread of the builder; a [#copy] that nobody changes is thread-safe.
 final class AgentTls {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
@@ -43,14 +46,38 @@ final class AgentTls {
     return authorities == null && certificate == null && serverName.isEmpty() && verifies;
   }
 
+  AgentTls copy() {
+    AgentTls copy = new AgentTls();
+    copy.authorities = authorities;
+    copy.certificate = certificate;
+    copy.key = key;
+    copy.serverName = serverName;
+    copy.verifies = verifies;
+    return copy;
+  }
+
+  /// The files and directories that [#applyTo] may read.
+  List<Path> places(Environment environment) {
+    List<Path> places =
+        new ArrayList<>(
+            authorities == null ? environment.systemAuthorities() : List.of(authorities));
+    if (certificate != null && key != null) {
+      places.addAll(List.of(certificate, key));
+    }
+    return places;
+  }
+
   /// @throws IllegalArgumentException if a file cannot be used
-  void applyTo(HttpClient.Builder http, Environment environment) {
-    if (isDefault() && environment.systemAuthorities().isEmpty()) {
+  void applyTo(
+      HttpClient.Builder http, Environment environment, List<URI> agents, HostNames hosts) {
+    if (isDefault()
+        && environment.systemAuthorities().isEmpty()
+        && agents.stream().allMatch(agent -> agent.getHost() != null)) {
       return;
     }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      var verifier = new Verifier(verifies ? trust(environment) : null, serverName);
+      var verifier = new Verifier(verifies ? trust(environment) : null, serverName, hosts);
       context.init(keys(), new TrustManager[] {verifier}, null);
       http.sslContext(context);
       if (serverName.matches("[A-Za-z0-9.-]*[A-Za-z]")) {
@@ -70,12 +97,36 @@ final class AgentTls {
     try {
       List<X509Certificate> chain = Pem.certificates(Files.readString(certificate, ISO_8859_1));
       LeafKeyManager keys = new LeafKeyManager();
-      keys.update(
-          new LeafKeyManager.Leaf(chain, Pem.key(Files.readString(key, ISO_8859_1), chain.get(0))));
+      PrivateKey secret = Pem.key(Files.readString(key, ISO_8859_1), chain.get(0));
+      if (!belongTogether(secret, chain.get(0))) {
+        throw new IOException("the key in " + key + " does not belong to " + certificate);
+      }
+      keys.update(new LeafKeyManager.Leaf(chain, secret));
       return new KeyManager[] {keys};
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage() + " in " + certificate + " or " + key, e);
     }
+  }
+
+  private static boolean belongTogether(PrivateKey key, X509Certificate certificate)
+      throws GeneralSecurityException {
+    String algorithm =
+        switch (key.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EC" -> "SHA256withECDSA";
+          case "EdDSA" -> "EdDSA";
+          default -> "";
+        };
+    if (algorithm.isEmpty()) {
+      return true; // the handshake decides
+    }
+    Signature signature = Signature.getInstance(algorithm);
+    signature.initSign(key);
+    signature.update(certificate.getSignature());
+    byte[] proof = signature.sign();
+    signature.initVerify(certificate.getPublicKey());
+    signature.update(certificate.getSignature());
+    return signature.verify(proof);
   }
 
   private X509ExtendedTrustManager trust(Environment environment)
@@ -121,31 +172,37 @@ final class AgentTls {
   /// manager.
   private static final class Verifier extends X509ExtendedTrustManager {
     private final @Nullable X509ExtendedTrustManager standard;
-    private final String name;
+    private final String serverName;
+    private final HostNames hosts;
 
     /// @param standard null to accept any certificate
-    /// @param name empty to expect the host of the address
-    Verifier(@Nullable X509ExtendedTrustManager standard, String name) {
+    /// @param serverName empty to expect the host of the address
+    Verifier(@Nullable X509ExtendedTrustManager standard, String serverName, HostNames hosts) {
       this.standard = standard;
-      this.name = name.toLowerCase(Locale.ROOT);
+      this.serverName = serverName;
+      this.hosts = hosts;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
+      String name =
+          serverName.isEmpty()
+              ? hosts.nameOf(engine.getPeerHost(), engine.getPeerPort()).orElse("")
+              : serverName;
       if (standard != null && name.isEmpty()) {
         standard.checkServerTrusted(chain, type, engine);
       } else if (standard != null) {
         standard.checkServerTrusted(chain, type);
         if (Objects.requireNonNullElse(chain[0].getSubjectAlternativeNames(), List.<List<?>>of())
             .stream()
-            .noneMatch(this::matches)) {
+            .noneMatch(entry -> matches(name.toLowerCase(Locale.ROOT), entry))) {
           throw new CertificateException("the agent's certificate is not valid for " + name);
         }
       }
     }
 
-    private boolean matches(List<?> alternativeName) {
+    private static boolean matches(String name, List<?> alternativeName) {
       String value = String.valueOf(alternativeName.get(1)).toLowerCase(Locale.ROOT);
       return alternativeName.get(0).equals(DNS_NAME)
           ? value.equals(name) || value.equals(name.replaceFirst("^[^.]+\\.", "*."))

@@ -2,23 +2,35 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.consulkv.client.ConsulException.Kind;
+import org.jspecify.annotations.Nullable;
 
-/// The background tasks of a client.
+/// The background work of a client: [Task]s that repeat until they are closed, and jobs that end by
+/// themselves, such as the release of a lock.
+///
+/// No `Throwable` ends this work in silence. Kotlin throws checked exceptions undeclared, and a
+/// missing class causes an `Error`, so every step, callback and job runs below a handler for all of
+/// them, which reports to the application.
+///
+/// [#close] has one deadline. It closes everything in parallel jobs, so that a callback or a
+/// request that hangs delays nothing else, and then waits for all jobs.
 ///
 /// Threading: thread-safe; guarded by its own lock, which is not held while tasks run or stop.
 final class Background {
-  private static final long MIN_BACKOFF_MILLIS = 100;
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
-  private static final long MAX_RETRY_AFTER_MILLIS = 60_000;
   private static final int MAX_WARNINGS = 100;
 
   private final Consumer<? super RuntimeException> onError;
@@ -26,7 +38,18 @@ final class Background {
   private final List<Task> tasks = new ArrayList<>();
   private final Set<ServiceRegistration> registrations = ConcurrentHashMap.newKeySet();
   private final Set<String> warnings = new HashSet<>();
+  private final Set<Thread> jobs = new HashSet<>();
+  private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
+  private final CountDownLatch disconnected = new CountDownLatch(1);
+  private volatile boolean draining;
   private boolean closed;
+
+  private static final class Worker extends Thread {
+    Worker(String name, Runnable work) {
+      super(work, "consul-client-" + name);
+      setDaemon(true);
+    }
+  }
 
   Background(Consumer<? super RuntimeException> onError, Duration timeout) {
     this.onError = onError;
@@ -45,6 +68,27 @@ final class Background {
   /// Like [#repeat], for a task that the caller starts.
   Task newTask(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
     return new Task(name, maxBackoff, step, cleanup);
+  }
+
+  /// Runs a job once on a new thread. [#close] waits for it, and does not interrupt it.
+  synchronized void run(String name, Runnable job) {
+    Thread thread =
+        new Worker(
+            name,
+            () -> {
+              try {
+                cleanUp(job);
+              } finally {
+                endJob();
+              }
+            });
+    thread.start();
+    jobs.add(thread);
+  }
+
+  private synchronized void endJob() {
+    jobs.remove(Thread.currentThread());
+    notifyAll();
   }
 
   /// The registrations that [#close] drains.
@@ -67,7 +111,7 @@ final class Background {
     boolean interrupted = Thread.interrupted();
     try {
       action.run();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       report(e);
     } finally {
       if (interrupted) {
@@ -76,31 +120,129 @@ final class Background {
     }
   }
 
-  void report(RuntimeException error) {
+  /// Notifies the error handler, except of a request that closing the client has cancelled.
+  void report(Throwable failure) {
+    if (failure instanceof Transport.ClosedException && closer.get() != null) {
+      return;
+    }
+    RuntimeException error = unchecked(failure);
     try {
       onError.accept(error);
-    } catch (RuntimeException e) {
-      ConsulClient.Builder.log(e);
+    } catch (Throwable e) {
+      ConsulClient.Builder.log(error);
+      ConsulClient.Builder.log(unchecked(e));
     }
   }
 
-  /// Drains all registrations together, while the calls that still arrive can use watches and
-  /// locks. Then closes the oldest task first, so that an election ends before its lock is
-  /// considered.
-  void close() {
-    List<ServiceRegistration> draining = List.copyOf(registrations);
-    draining.forEach(ServiceRegistration::stop);
-    draining.forEach(ServiceRegistration::close);
+  private static RuntimeException unchecked(Throwable failure) {
+    return failure instanceof RuntimeException error ? error : new CompletionException(failure);
+  }
+
+  /// Ends all work within the timeout plus the longest drain time. A second caller waits for the
+  /// first, unless it is a callback, for which the first may be waiting.
+  ///
+  /// @param disconnect cancels the requests that are left
+  void close(Runnable disconnect) {
+    boolean isFirst = closer.compareAndSet(null, Thread.currentThread());
+    if (!isFirst
+        && (Thread.currentThread() instanceof Worker || isCloser(Thread.currentThread()))) {
+      return;
+    }
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (isFirst) {
+        closeAll(interrupted);
+      } else {
+        disconnected.await();
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+    } finally {
+      if (isFirst) {
+        cleanUp(disconnect);
+        disconnected.countDown();
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Drains the registrations first, while the calls that still arrive can use watches and locks.
+  /// Half of the timeout is reserved for the rest, which another agent may be able to release.
+  private void closeAll(boolean skipsDrain) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    List<ServiceRegistration> open = List.copyOf(registrations);
+    Duration drain =
+        open.stream()
+            .map(ServiceRegistration::drainTime)
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
+    try {
+      draining = true;
+      for (ServiceRegistration registration : open) {
+        run(
+            "deregistration",
+            () -> {
+              if (skipsDrain) {
+                Thread.currentThread().interrupt();
+              }
+              registration.close();
+            });
+      }
+      await(
+          () -> open.stream().noneMatch(registrations::contains),
+          startNanos,
+          drain.plus(timeout.dividedBy(2)));
+    } finally {
+      draining = false;
+      stopTasks();
+    }
+    await(jobs::isEmpty, startNanos, drain.plus(timeout));
+    List<String> left = jobNames();
+    if (!left.isEmpty()) {
+      String limit = Transport.format(drain.plus(timeout));
+      report(
+          new ConsulException(
+              Kind.TIMEOUT,
+              "closing the client timed out after "
+                  + limit
+                  + "; its locks and instances expire by their TTL: unfinished="
+                  + left,
+              null));
+    }
+  }
+
+  /// Stops the oldest task first, so that an election ends before its lock is considered.
+  private void stopTasks() {
     List<Task> open;
     synchronized (this) {
       closed = true;
       open = List.copyOf(tasks);
     }
     for (Task task : open) {
-      if (!task.closedByOwner) {
-        task.close();
+      if (!task.closedByOwner && remove(task)) {
+        task.stop();
+        run("close-" + task.name, task::awaitAndCleanUp);
       }
     }
+  }
+
+  /// Checks the condition whenever a job has ended.
+  private synchronized void await(BooleanSupplier condition, long startNanos, Duration limit)
+      throws InterruptedException {
+    long limitNanos = TimeUnit.NANOSECONDS.convert(limit);
+    while (!condition.getAsBoolean() && System.nanoTime() - startNanos < limitNanos) {
+      TimeUnit.NANOSECONDS.timedWait(this, limitNanos - (System.nanoTime() - startNanos));
+    }
+  }
+
+  private synchronized List<String> jobNames() {
+    return jobs.stream().map(Thread::getName).distinct().sorted().toList();
+  }
+
+  private boolean isCloser(Thread thread) {
+    return thread.equals(closer.get());
   }
 
   private synchronized boolean remove(Task task) {
@@ -108,6 +250,7 @@ final class Background {
   }
 
   final class Task implements Subscription {
+    private final String name;
     private final Thread thread;
     private final Runnable cleanup;
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -116,8 +259,8 @@ final class Background {
 
     private Task(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
       this.cleanup = cleanup;
-      thread = new Thread(() -> run(step, maxBackoff.toMillis()), "consul-client-" + name);
-      thread.setDaemon(true);
+      this.name = name;
+      thread = new Worker(name, () -> loop(step, new Backoff(maxBackoff)));
     }
 
     void start() {
@@ -129,30 +272,20 @@ final class Background {
         }
       }
       cleanUp(cleanup);
-      throw new IllegalStateException("the client is closed");
+      throw new Transport.ClosedException();
     }
 
     /// A failure is not reported again while it repeats.
-    private void run(Consumer<Task> step, long maxBackoffMillis) {
-      long backoffMillis = MIN_BACKOFF_MILLIS;
-      String lastFailure = "";
+    private void loop(Consumer<Task> step, Backoff backoff) {
       while (isRunning()) {
         try {
           step.accept(this);
-          backoffMillis = MIN_BACKOFF_MILLIS;
-          lastFailure = "";
-        } catch (RuntimeException e) {
-          if (!e.toString().equals(lastFailure)) {
-            lastFailure = e.toString();
+          backoff.reset();
+        } catch (Throwable e) {
+          if (backoff.record(e)) {
             failed(e);
           }
-          long askedMillis = e instanceof ConsulException call ? call.retryAfter().toMillis() : 0;
-          long randomMillis =
-              ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis);
-          pause(
-              Duration.ofMillis(
-                  Math.max(randomMillis, Math.min(askedMillis, MAX_RETRY_AFTER_MILLIS))));
-          backoffMillis = Math.min(maxBackoffMillis, backoffMillis * 2);
+          pause(backoff.next(e));
         }
       }
     }
@@ -170,7 +303,7 @@ final class Background {
     }
 
     /// Reports an error, unless closing the task caused it.
-    void failed(RuntimeException error) {
+    void failed(Throwable error) {
       if (!stopped) {
         report(error);
       }
@@ -182,7 +315,7 @@ final class Background {
         if (!stopped) {
           callback.run();
         }
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
         failed(e);
       }
     }
@@ -206,28 +339,37 @@ final class Background {
     }
 
     /// Atomic with [#isRunning]: a task that has seen the stop is not interrupted in its cleanup.
-    private synchronized void stopAndInterrupt() {
+    private synchronized void stop() {
       stopped = true;
-      thread.interrupt();
+      if (!isClosingItself()) {
+        thread.interrupt();
+      }
+    }
+
+    private boolean isClosingItself() {
+      return Thread.currentThread().equals(thread) || isCloser(thread);
     }
 
     @Override
     public void close() {
-      if (!remove(this)) {
-        return;
+      if (remove(this)) {
+        stop();
+        awaitAndCleanUp();
       }
-      if (Thread.currentThread().equals(thread)) {
-        finish();
-      } else {
-        stopAndInterrupt();
+    }
+
+    private void awaitAndCleanUp() {
+      if (!isClosingItself()) {
         cleanUp(this::join);
       }
       cleanUp(cleanup);
     }
 
+    /// A health check that hangs must leave time for the deregistration of its instance.
     private void join() {
+      Duration limit = draining ? timeout.dividedBy(4) : timeout;
       try {
-        TimeUnit.NANOSECONDS.timedJoin(thread, TimeUnit.NANOSECONDS.convert(timeout));
+        TimeUnit.NANOSECONDS.timedJoin(thread, TimeUnit.NANOSECONDS.convert(limit));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

@@ -113,7 +113,7 @@ final class ChangeStream<K, C> implements Watch {
   Watch start(Consumer<? super C> listener) {
     try {
       listener.accept(reads.first(target, this::next, this::staleState));
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       disconnect();
       throw e;
     }
@@ -126,7 +126,10 @@ final class ChangeStream<K, C> implements Watch {
                   C changes = next(transport.timeout());
                   self.deliver(() -> listener.accept(changes));
                 },
-                this::disconnect);
+                () -> {
+                  stale = true;
+                  disconnect();
+                });
     return this;
   }
 
@@ -162,7 +165,7 @@ final class ChangeStream<K, C> implements Watch {
         stale = false;
       }
       return changes.get();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       stale = true;
       if (source != null && e instanceof ConsulException failure) {
         source.failed(failure);

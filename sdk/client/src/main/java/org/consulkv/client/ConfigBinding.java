@@ -31,7 +31,7 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
             .toList();
     try {
       watches.forEach(watch -> watch.start(entries -> update()));
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       close();
       throw e;
     }
@@ -74,6 +74,9 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
                 .findFirst();
         problem = e.getMessage() + note.orElse("");
         throw note.isEmpty() ? e : new IllegalArgumentException(problem, e);
+      } catch (Throwable e) {
+        problem = "creating the record failed with " + e.getClass().getName();
+        throw e;
       }
       problem = null;
       if (!next.equals(value)) {

@@ -106,15 +106,15 @@ public final class ConsulClient implements AutoCloseable {
   /// elections, and releases locks.
   @Override
   public void close() {
-    try (transport) {
-      background.close();
-    }
+    background.close(transport::close);
   }
 
   /// The settings of a client.
   ///
   /// Threading: confined to one thread.
   public static final class Builder {
+    private static final int MAX_PORT = 65_535;
+
     private final Environment environment;
     private final AgentTls tls = new AgentTls();
     private final Map<String, String> scope = new TreeMap<>();
@@ -251,9 +251,11 @@ public final class ConsulClient implements AutoCloseable {
           stateDirectory == null
               ? null
               : new StateDirectory(stateDirectory, scope.toString(), background::report);
-      HttpClient used = http == null ? newHttpClient(agents) : http;
+      HostNames hosts = new HostNames();
+      HttpClients clients =
+          http == null ? newHttpClients(agents, hosts, background) : new HttpClients(http);
       return new ConsulClient(
-          new Transport(agents, credentials, new TreeMap<>(scope), timeout, used, http == null),
+          new Transport(agents, credentials, new TreeMap<>(scope), timeout, clients, hosts),
           background,
           state);
     }
@@ -274,10 +276,11 @@ public final class ConsulClient implements AutoCloseable {
             "Java's HTTP client cannot use a Unix socket: give it a TCP address of the agent");
       }
       if (!String.valueOf(address.getScheme()).matches("https?")
-          || address.getHost() == null
+          || HostNames.host(address).isEmpty()
+          || HostNames.port(address) > MAX_PORT
           || address.getQuery() != null
           || address.getFragment() != null
-          || address.getUserInfo() != null) {
+          || HostNames.hasLogin(address)) {
         throw new IllegalArgumentException(
             "the address must have the form http://host:port or https://host:port");
       }
@@ -287,18 +290,25 @@ public final class ConsulClient implements AutoCloseable {
       return addresses.stream().anyMatch(address -> "https".equals(address.getScheme()));
     }
 
-    private HttpClient newHttpClient(List<URI> agents) {
+    private HttpClients newHttpClients(List<URI> agents, HostNames hosts, Background background) {
       HttpClient.Builder created = HttpClient.newBuilder();
       // Only a timeout of connecting proves that a write has not reached a machine that is down.
       if (addresses.size() > 1) {
         long nanos = TimeUnit.NANOSECONDS.convert(timeout) / addresses.size();
         created.connectTimeout(Duration.ofNanos(Math.max(1, nanos)));
       }
-      if (usesTls()) {
-        tls.applyTo(created, environment);
+      environment.proxies(agents, hosts).ifPresent(created::proxy);
+      if (!usesTls()) {
+        return new HttpClients(created::build, List.of(), background::report);
       }
-      environment.proxies(agents).ifPresent(created::proxy);
-      return created.build();
+      AgentTls settings = tls.copy();
+      return new HttpClients(
+          () -> {
+            settings.applyTo(created, environment, agents, hosts);
+            return created.build();
+          },
+          settings.places(environment),
+          background::report);
     }
 
     static void log(RuntimeException error) {

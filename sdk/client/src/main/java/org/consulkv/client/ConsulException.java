@@ -111,7 +111,9 @@ public final class ConsulException extends RuntimeException {
   /// Whether an outage or an overload explains this error, and not the settings or the input.
   boolean isTransient() {
     return switch (kind) {
-      case UNREACHABLE, TIMEOUT, SERVER_ERROR, NO_INSTANCE -> true;
+      case UNREACHABLE, TIMEOUT, NO_INSTANCE -> true;
+      // The API has status 500 for this mistake of the caller.
+      case SERVER_ERROR -> !String.valueOf(getMessage()).contains("Session TTL '");
       case CONNECTION_LOST -> causes(this).noneMatch(CertificateException.class::isInstance);
       case REFUSED -> isThrottled();
       case INTERRUPTED, DENIED, UNSUPPORTED, MALFORMED_RESPONSE -> false;

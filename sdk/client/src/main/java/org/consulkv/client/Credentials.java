@@ -65,6 +65,10 @@ final class Credentials {
     return current.isEmpty() ? request : request.header("X-Consul-Token", current);
   }
 
+  boolean hasNewerTokenThan(HttpRequest request) {
+    return !token().equals(request.headers().firstValue("X-Consul-Token").orElse(""));
+  }
+
   private void read() {
     try {
       String stored = file == null ? "" : new String(Files.readAllBytes(file), UTF_8).strip();

@@ -32,9 +32,9 @@ record Environment(Map<String, String> variables) {
     }
     Optional<String> login = get("CONSUL_HTTP_AUTH");
     URI first = addresses.get(0);
-    if (addresses.size() == 1 && first.getUserInfo() != null) {
-      login = Optional.of(first.getUserInfo());
-      addresses.set(0, URI.create(first.toString().replace(first.getRawUserInfo() + "@", "")));
+    if (addresses.size() == 1 && HostNames.hasLogin(first)) {
+      login = Optional.of(first.getAuthority().replaceFirst("@[^@]*$", ""));
+      addresses.set(0, URI.create(first.toString().replaceFirst("//[^/]*@", "//")));
     }
     ConsulClient.Builder builder = new ConsulClient.Builder(addresses, this);
     login
@@ -68,7 +68,7 @@ record Environment(Map<String, String> variables) {
   }
 
   /// Selects proxies by `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`; empty if no agent needs one.
-  Optional<ProxySelector> proxies(List<URI> agents) {
+  Optional<ProxySelector> proxies(List<URI> agents, HostNames hosts) {
     if (agents.stream().map(this::proxy).toList().stream().allMatch(Proxy.NO_PROXY::equals)) {
       return Optional.empty();
     }
@@ -76,7 +76,7 @@ record Environment(Map<String, String> variables) {
         new ProxySelector() {
           @Override
           public List<Proxy> select(URI agent) {
-            return List.of(proxy(agent));
+            return List.of(proxy(hosts.origin(agent)));
           }
 
           @Override
@@ -94,22 +94,24 @@ record Environment(Map<String, String> variables) {
     }
     URI proxy = uri(variable, withScheme(url.get().strip()));
     if (!"http".equals(proxy.getScheme())
-        || proxy.getHost() == null
-        || proxy.getUserInfo() != null) {
+        || HostNames.host(proxy).isEmpty()
+        || HostNames.hasLogin(proxy)) {
       throw new IllegalArgumentException(
           variable
               + " must have the form http://host:port for the Java client: add the agent to"
               + " NO_PROXY, or pass your own httpClient");
     }
     return new Proxy(
-        Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port(proxy)));
+        Proxy.Type.HTTP,
+        InetSocketAddress.createUnresolved(HostNames.host(proxy), HostNames.port(proxy)));
   }
 
   private boolean isDirect(URI agent) {
-    String host = agent.getHost().toLowerCase(Locale.ROOT);
+    String host = HostNames.host(agent).toLowerCase(Locale.ROOT);
     String exceptions = "localhost,127.0.0.0/8,::1," + inAnyCase("NO_PROXY").orElse("");
     return Stream.of(exceptions.toLowerCase(Locale.ROOT).split(",", -1))
-        .map(entry -> entry.strip().replaceFirst("^(\\[.*]|[^:]*):" + port(agent) + "$", "$1"))
+        .map(entry ->
+            entry.strip().replaceFirst("^(\\[.*]|[^:]*):" + HostNames.port(agent) + "$", "$1"))
         .anyMatch(entry ->
             entry.equals("*")
                 || host.equals(entry)
@@ -137,12 +139,6 @@ record Environment(Map<String, String> variables) {
     } catch (UnknownHostException e) {
       return new byte[0];
     }
-  }
-
-  private static int port(URI address) {
-    return address.getPort() > 0
-        ? address.getPort()
-        : "https".equals(address.getScheme()) ? 443 : 80;
   }
 
   private static String withScheme(String address) {

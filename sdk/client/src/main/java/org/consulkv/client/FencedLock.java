@@ -19,6 +19,7 @@ public final class FencedLock implements AutoCloseable {
   private final long fence;
   private final CompletableFuture<FencedLock> ended = new CompletableFuture<>();
   private final Background.Task monitor;
+  private volatile boolean lost;
 
   FencedLock(Background background, LockSession session, long fence) {
     this.session = session;
@@ -29,8 +30,9 @@ public final class FencedLock implements AutoCloseable {
             "lock",
             this::monitor,
             () -> {
+              boolean wasHeld = !lost && !session.remaining().isNegative();
               ended.complete(this);
-              session.end();
+              session.end(background, wasHeld);
             });
   }
 
@@ -90,6 +92,9 @@ public final class FencedLock implements AutoCloseable {
           task.pause(session.limit(Collections.max(List.of(RETRY_DELAY, e.retryAfter()))));
         }
       }
+      lost = index.isEmpty();
+    } catch (Throwable e) {
+      task.failed(e); // before the task is finished, which would hide it
     } finally {
       task.finish();
       ended.complete(this);

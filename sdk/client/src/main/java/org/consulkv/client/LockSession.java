@@ -5,14 +5,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /// The session of one acquisition of a lock or a permit. A subclass knows the layout of the keys.
 ///
 /// Threading: used by the thread that acquires the lock, and then by its monitor; any thread may
 /// read or end it.
 abstract class LockSession {
-  private static final Duration RETRIES = Duration.ofSeconds(1);
+  /// Also the longest pause between the attempts of a contender or a release during an outage.
+  static final Duration RETRIES = Duration.ofSeconds(1);
+
+  /// A session outlives its TTL while there is no leader, because a new leader restarts it.
+  private static final Duration RELEASE_BEYOND_TTL = Duration.ofMinutes(10);
 
   final Transport transport;
 
@@ -64,13 +69,20 @@ abstract class LockSession {
     return settings.ttl().minusNanos(System.nanoTime() - renewedNanos);
   }
 
-  /// Repeats a step briefly while its agent fails.
-  <T> T retry(Supplier<T> step) {
-    return transport.retryDuring(RETRIES, step);
+  /// Tries to become a holder with a session that is alive.
+  ///
+  /// @param retries for how long to repeat that at once, in case of a load balancer
+  Attempt contend(Duration retries) {
+    return transport.retryDuring(
+        retries,
+        () -> {
+          renewOrCreate();
+          return attempt();
+        });
   }
 
   /// If the response is lost, the new session holds nothing and expires.
-  void renewOrCreate() {
+  private void renewOrCreate() {
     if (id.isEmpty() || !renew(transport.timeout())) {
       renewedNanos = System.nanoTime();
       byte[] body =
@@ -116,28 +128,68 @@ abstract class LockSession {
     return Collections.min(List.of(time, remaining()));
   }
 
-  /// Releases the lock first, because destroying its session would start the lock delay.
-  void end() {
+  /// Releases the lock and destroys the session in a job, which continues during an outage. Waits
+  /// up to the client's timeout for it.
+  ///
+  /// @param awaitsAgent false to stop waiting at the first failure
+  void end(Background background, boolean awaitsAgent) {
     if (id.isEmpty()) {
       return;
     }
+    CountDownLatch settled = new CountDownLatch(1);
+    background.run(
+        "release",
+        () -> {
+          background.cleanUp(
+              () -> keepEnding(background, awaitsAgent ? () -> {} : settled::countDown));
+          settled.countDown();
+        });
     try {
-      retry(() -> {
-        release();
-        return true;
-      });
-    } catch (ConsulException e) {
-      // A single agent that has not answered would only delay the caller again.
-      if (e.status() != 0 || transport.hasSeveralAgents()) {
+      // After the time, the job continues and reports its own errors.
+      boolean unused =
+          settled.await(TimeUnit.NANOSECONDS.convert(transport.timeout()), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void keepEnding(Background background, Runnable onFailure) {
+    long startNanos = System.nanoTime();
+    Duration limit = settings.ttl().plus(RELEASE_BEYOND_TTL);
+    Backoff backoff = new Backoff(RETRIES);
+    while (true) {
+      try {
+        transport.retryDuring(backoff.isFailing() ? Duration.ZERO : RETRIES, this::endOnce);
+        return;
+      } catch (ConsulException e) {
+        if (!e.isTransient() || Transport.rest(limit, startNanos).isNegative()) {
+          throw e.explained("cannot release the lock " + key());
+        }
+        if (backoff.record(e)) {
+          background.report(e.explained("still releasing the lock " + key()));
+        }
+        onFailure.run();
+        transport.pause(backoff.next(e));
+      }
+    }
+  }
+
+  /// Releases the lock first, because destroying its session would start the lock delay.
+  private boolean endOnce() {
+    try {
+      release();
+    } catch (RuntimeException e) {
+      if (!(e instanceof ConsulException failure && failure.isTransient())) {
         destroy();
       }
       throw e;
     }
     destroy();
+    return true;
   }
 
   private void destroy() {
-    retry(() -> transport.put("/v1/session/destroy/" + id, Transport.NO_BODY)).requireOk();
+    transport.put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
   }
 
   private boolean renew(Duration timeout) {

@@ -3,7 +3,6 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Distributed locks, semaphores and leader election. Locks are not reentrant and not fair, and do
@@ -108,7 +107,7 @@ public final class Locks {
     Optional<FencedLock> lock = Optional.empty();
     try {
       lock =
-          contend(session, Math.max(0, TimeUnit.NANOSECONDS.convert(wait)))
+          contend(session, key, wait.isNegative() ? Duration.ZERO : wait)
               .map(fence -> new FencedLock(background, session, fence));
       return lock;
     } catch (ConsulException e) {
@@ -121,7 +120,7 @@ public final class Locks {
       throw e;
     } finally {
       if (lock.isEmpty()) {
-        background.cleanUp(session::end);
+        background.cleanUp(() -> session.end(background, false));
       }
     }
   }
@@ -129,7 +128,12 @@ public final class Locks {
   /// Makes this process a candidate until you close the result. A leader that loses its lock is a
   /// candidate again.
   public Subscription elect(String key, LeaderListener listener) {
-    holder(key); // a wrong key, address or token fails here and not in the background
+    try {
+      holder(key); // a wrong key or token fails here and not in the background
+    } catch (ConsulException e) {
+      e.requireTransient();
+      background.report(e.explained("joining the election " + key + " in the background"));
+    }
     return background.repeat(
         "election",
         task -> {
@@ -148,37 +152,52 @@ public final class Locks {
               background.cleanUp(listener::revoked);
             }
           } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            task.failed(e); // unless the election was closed, the listener has thrown it
+            task.pause(LockSession.RETRIES);
           }
         },
         () -> {});
   }
 
-  /// Returns the fencing number, or empty after the time.
-  private Optional<Long> contend(LockSession session, long waitNanos) {
-    long start = System.nanoTime();
+  /// Returns the fencing number, or empty after the time. An outage ends the wait only then: the
+  /// session is renewed or replaced when an agent is back.
+  private Optional<Long> contend(LockSession session, String key, Duration wait) {
+    long startNanos = System.nanoTime();
+    Backoff backoff = new Backoff(LockSession.RETRIES);
     while (true) {
-      LockSession.Attempt attempt =
-          session.retry(() -> {
-            session.renewOrCreate();
-            return session.attempt();
-          });
+      LockSession.Attempt attempt;
+      try {
+        attempt = session.contend(backoff.isFailing() ? Duration.ZERO : LockSession.RETRIES);
+      } catch (ConsulException e) {
+        if (!e.isTransient() || Transport.rest(wait, startNanos).isNegative()) {
+          throw e;
+        }
+        if (backoff.record(e)) {
+          background.report(e.explained("still waiting for the lock " + key));
+        }
+        transport.pause(shorter(backoff.next(e), Transport.rest(wait, startNanos)));
+        continue;
+      }
+      backoff.reset();
       if (attempt.fence() > 0) {
         return Optional.of(attempt.fence());
       }
-      long remaining = waitNanos - (System.nanoTime() - start);
-      if (remaining <= 0) {
+      Duration rest = Transport.rest(wait, startNanos);
+      if (rest.isNegative() || rest.isZero()) {
         return Optional.empty();
       }
       Duration interval = attempt.delayed() ? LOCK_DELAY_POLL : session.renewalInterval();
-      Duration wait = Duration.ofNanos(Math.min(remaining, interval.toNanos()));
       try {
-        transport.await(session.target, attempt.index(), wait).listBody();
+        transport.await(session.target, attempt.index(), shorter(interval, rest)).listBody();
       } catch (ConsulException e) {
-        // The next attempt may reach another agent, and otherwise throws.
-        transport.pauseBeforeRetry(e);
+        e.requireTransient(); // the next attempt reports an outage
+        transport.pause(shorter(backoff.next(e), Transport.rest(wait, startNanos)));
       }
     }
+  }
+
+  private static Duration shorter(Duration first, Duration second) {
+    return first.compareTo(second) < 0 ? first : second;
   }
 
   private static Optional<Leader> leader(Optional<KvEntry> entry) {

@@ -47,6 +47,7 @@ final class QueryWatch<T> implements Watch {
   private volatile @Nullable State<T> state;
   private volatile @Nullable Subscription task;
   private volatile boolean stale;
+  private volatile boolean closed;
   private @Nullable T savedValue; // guarded by this object's lock
 
   /// The index to wait behind; 0 for a read that does not wait.
@@ -98,7 +99,7 @@ final class QueryWatch<T> implements Watch {
           save(state());
         };
     delivery.run();
-    task = reads.background().repeat("watch", self -> step(self, delivery), () -> {});
+    task = reads.background().repeat("watch", self -> step(self, delivery), () -> closed = true);
     return this;
   }
 
@@ -125,7 +126,7 @@ final class QueryWatch<T> implements Watch {
 
   @Override
   public boolean isStale() {
-    return stale;
+    return stale || closed;
   }
 
   @Override
@@ -157,7 +158,7 @@ final class QueryWatch<T> implements Watch {
       if (!stale || !mayBeStale() || deliverAfter(this::queryStale, self, delivery)) {
         deliverAfter(this::queryCurrent, self, delivery);
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       stale = true;
       index = 0; // the agent may be a new one with smaller indexes
       throw e;

@@ -35,7 +35,7 @@ public final class ServiceIdentity implements AutoCloseable {
             "/v1/agent/connect/ca/roots", PeerTrustManager.Roots::of, newer -> roots = newer);
     try {
       leafWatch = reads.watch(leaf, LeafKeyManager.Leaf::of, keys::update);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       rootsWatch.close();
       throw e;
     }

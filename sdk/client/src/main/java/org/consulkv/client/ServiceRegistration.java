@@ -63,6 +63,7 @@ final class ServiceRegistration implements Registration {
   private boolean skipsHeartbeat;
   private volatile boolean registered;
   private volatile boolean wasHealthy;
+  private volatile String definitionToken = "";
 
   /// Whether the replicated state may have the instance.
   private volatile boolean agentless;
@@ -132,9 +133,13 @@ final class ServiceRegistration implements Registration {
     if (!stopped) {
       stopped = true;
       task.close();
-      long drainNanos = wasHealthy ? TimeUnit.NANOSECONDS.convert(options.drain()) : 0;
+      long drainNanos = TimeUnit.NANOSECONDS.convert(drainTime());
       drained.completeOnTimeout(true, drainNanos, TimeUnit.NANOSECONDS);
     }
+  }
+
+  Duration drainTime() {
+    return wasHealthy ? options.drain() : Duration.ZERO;
   }
 
   private void step(Background.Task self) {
@@ -150,7 +155,7 @@ final class ServiceRegistration implements Registration {
     boolean healthy;
     try {
       healthy = options.health().getAsBoolean();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       heartbeatNanos = System.nanoTime();
       task.failed(e);
       return;
@@ -173,7 +178,7 @@ final class ServiceRegistration implements Registration {
           agent -> {
             boolean mayHaveIt =
                 agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
-            if (!mayHaveIt || !update(agent, body)) {
+            if (!mayHaveIt || !update(agent, body) || hasNewToken()) {
               define(agent, status);
             }
             currentAgent = agent.address();
@@ -237,13 +242,21 @@ final class ServiceRegistration implements Registration {
     }
   }
 
+  /// An agent sends the changes of a local instance to the servers with the token of its
+  /// definition, so a new token needs a new definition.
+  private boolean hasNewToken() {
+    return !agentless && !definitionToken.equals(agents.credentials().token());
+  }
+
   private void define(Transport agent, String status) {
+    String token = agents.credentials().token();
     byte[] definition = Json.write(definition(status));
     if (requiresAgentless) {
       defineAgentless(agent, definition);
     } else {
       defineBySetting(agent, definition);
     }
+    definitionToken = token;
     presence.forgetLackOfSupport();
   }
 
@@ -293,6 +306,9 @@ final class ServiceRegistration implements Registration {
   /// discovery.
   private void deregister(Duration limit) {
     registered = false;
+    if (holders.contains(currentAgent) && hasNewToken()) {
+      background.cleanUp(() -> define(agents.at(currentAgent, LEAVE_TIMEOUT), "critical"));
+    }
     if (agentless) {
       background.cleanUp(() ->
           agents.retryDuring(

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +44,7 @@ final class Transport implements AutoCloseable {
       Pattern.compile("/v1/(agent|operator/autopilot)/health.*");
 
   private static final long RECENT_CONTACT_MILLIS = 1000;
-  private static final long RETRY_PAUSE_MILLIS = 50;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
   private final Failover failover;
 
@@ -56,19 +57,25 @@ final class Transport implements AutoCloseable {
   private final Map<String, String> scope;
 
   private final Duration timeout;
-  private final HttpClient http;
-  private final boolean ownsHttp;
+  private final HttpClients http;
+  private final HostNames hosts;
   private final Set<Runnable> cancellations;
   private final CountDownLatch closed;
 
-  /// @param ownsHttp whether closing this object stops the HTTP client
+  /// The client was closed before or during a call.
+  static final class ClosedException extends IllegalStateException {
+    ClosedException() {
+      super("the client is closed");
+    }
+  }
+
   Transport(
       List<URI> addresses,
       Credentials credentials,
       Map<String, String> scope,
       Duration timeout,
-      HttpClient http,
-      boolean ownsHttp) {
+      HttpClients http,
+      HostNames hosts) {
     this.closed = new CountDownLatch(1);
     this.failover =
         new Failover(
@@ -81,7 +88,7 @@ final class Transport implements AutoCloseable {
     this.credentials = credentials;
     this.scope = scope;
     this.timeout = timeout;
-    this.ownsHttp = ownsHttp;
+    this.hosts = hosts;
     this.http = http;
     this.cancellations = ConcurrentHashMap.newKeySet();
   }
@@ -92,14 +99,14 @@ final class Transport implements AutoCloseable {
     this.credentials = base.credentials;
     this.scope = base.scope;
     this.timeout = timeout;
-    this.ownsHttp = false;
+    this.hosts = base.hosts;
     this.http = base.http;
     this.cancellations = base.cancellations;
     this.closed = base.closed;
   }
 
   /// A response with a status below 500. The methods that read its body throw if it is an error.
-  record Response(HttpResponse<byte[]> raw) {
+  record Response(String address, HttpResponse<byte[]> raw) {
     int status() {
       return raw.statusCode();
     }
@@ -212,7 +219,7 @@ final class Transport implements AutoCloseable {
 
   /// Directs later calls to another agent than the one that sent this response.
   void leaveAgentOf(Response response) {
-    failover.leave(address -> response.raw().request().uri().toString().startsWith(address + "/"));
+    failover.leave(response.address()::equals);
   }
 
   boolean hasSeveralAgents() {
@@ -286,21 +293,19 @@ final class Transport implements AutoCloseable {
       try {
         return action.get();
       } catch (ConsulException e) {
-        if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
+        if (!e.isTransient() || e.isThrottled() || rest(limit, startNanos).isNegative()) {
           throw e;
         }
-        pauseBeforeRetry(e);
+        pause(RETRY_PAUSE);
       }
     }
   }
 
-  /// Throws the error unless a failing agent explains it and the client is still open.
-  void pauseBeforeRetry(ConsulException error) {
+  /// Waits for a time, and throws if the client is closed or the thread is interrupted.
+  void pause(Duration time) {
     try {
-      if (!error.isTransient()
-          || error.isThrottled()
-          || closed.await(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        throw error;
+      if (closed.await(TimeUnit.NANOSECONDS.convert(time), TimeUnit.NANOSECONDS)) {
+        throw new ClosedException();
       }
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the pause before a retry", e);
@@ -318,11 +323,20 @@ final class Transport implements AutoCloseable {
         });
   }
 
+  /// Repeats a request that was denied while its token was being replaced. It had no effect.
   private Response sendTo(
       String address, String method, String target, byte[] body, Duration limit) {
-    HttpRequest request =
-        request(address, target).method(method, BodyPublishers.ofByteArray(body)).build();
-    Response response = new Response(exchange(request, BodyHandlers.ofByteArray(), limit));
+    long startNanos = System.nanoTime();
+    HttpRequest request;
+    Response response;
+    do {
+      request =
+          request(address, target, rest(limit, startNanos))
+              .method(method, BodyPublishers.ofByteArray(body))
+              .build();
+      response =
+          new Response(address, exchange(request, BodyHandlers.ofByteArray(), limit, startNanos));
+    } while (response.status() == 403 && credentials.hasNewerTokenThan(request));
     if (response.status() >= 500
         || (response.status() == 429 && !HEALTH_ROUTE.matcher(target).matches())) {
       response.requireOk();
@@ -358,6 +372,10 @@ final class Transport implements AutoCloseable {
   /// Uses HTTP/1.1, also with the caller's own client: a request that times out then closes its
   /// connection. With HTTP/2, the retry would use the same connection, which may be dead.
   HttpRequest.Builder request(String address, String target) {
+    return request(address, target, timeout);
+  }
+
+  private HttpRequest.Builder request(String address, String target, Duration limit) {
     String scoped = target;
     for (Map.Entry<String, String> parameter : scope.entrySet()) {
       if (!parameter.getValue().isEmpty()
@@ -365,14 +383,14 @@ final class Transport implements AutoCloseable {
         scoped = withQuery(scoped, parameter.getKey() + "=" + encode(parameter.getValue()));
       }
     }
-    return credentials.addTo(
-        HttpRequest.newBuilder(URI.create(address + scoped)).version(HttpClient.Version.HTTP_1_1));
+    URI uri = hosts.resolve(URI.create(address + scoped), Collections.min(List.of(limit, timeout)));
+    return credentials.addTo(HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1));
   }
 
   /// Sends a request without a timeout. The caller must cancel it.
   <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
     requireOpen();
-    return http.sendAsync(request, handler);
+    return http.get().sendAsync(request, handler);
   }
 
   static boolean isStream(HttpHeaders headers) {
@@ -380,17 +398,23 @@ final class Transport implements AutoCloseable {
   }
 
   <T> HttpResponse<T> exchange(HttpRequest request, BodyHandler<T> handler, Duration limit) {
+    return exchange(request, handler, limit, System.nanoTime());
+  }
+
+  private <T> HttpResponse<T> exchange(
+      HttpRequest request, BodyHandler<T> handler, Duration limit, long startNanos) {
     requireOpen();
     if (Thread.currentThread().isInterrupted()) {
       throw ConsulException.interrupted(describe(request), new InterruptedException());
     }
     // The timeout of a request would not cover the body of its response.
-    CompletableFuture<HttpResponse<T>> response = http.sendAsync(request, handler);
+    CompletableFuture<HttpResponse<T>> response = http.get().sendAsync(request, handler);
     Runnable cancel = () -> response.cancel(true);
     cancellations.add(cancel);
     try {
       requireOpen();
-      return response.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+      return response.get(
+          TimeUnit.NANOSECONDS.convert(rest(limit, startNanos)), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       throw ConsulException.interrupted(describe(request), e);
     } catch (TimeoutException e) {
@@ -399,7 +423,7 @@ final class Transport implements AutoCloseable {
     } catch (ExecutionException | CancellationException e) {
       requireOpen();
       Throwable cause = e.getCause();
-      String address = request.uri().getScheme() + "://" + request.uri().getRawAuthority();
+      URI address = hosts.origin(request.uri());
       throw cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
           ? new ConsulException(Kind.UNREACHABLE, "cannot connect to " + address, cause)
           : new ConsulException(
@@ -428,7 +452,7 @@ final class Transport implements AutoCloseable {
 
   private void requireOpen() {
     if (closed.getCount() == 0) {
-      throw new IllegalStateException("the client is closed");
+      throw new ClosedException();
     }
   }
 
@@ -436,14 +460,12 @@ final class Transport implements AutoCloseable {
   public void close() {
     closed.countDown();
     cancellations.forEach(Runnable::run);
-    // Before Java 21, only the garbage collector stops an HTTP client.
-    if (ownsHttp && Runtime.version().feature() >= 21) {
-      try {
-        HttpClient.class.getMethod("shutdownNow").invoke(http);
-      } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException("cannot stop the HTTP client", e);
-      }
-    }
+    http.close();
+  }
+
+  /// Returns what is left of a time; negative after its end.
+  static Duration rest(Duration limit, long startNanos) {
+    return limit.minusNanos(System.nanoTime() - startNanos);
   }
 
   /// Without the query, which may contain secrets.

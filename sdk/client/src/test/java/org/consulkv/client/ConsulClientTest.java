@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import org.consulkv.client.ConsulException.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests against scripted responses: those of Consul, and those of a broken network.
 @Timeout(60)
@@ -85,7 +88,12 @@ class ConsulClientTest {
     respond(200, "true");
     respondWithKey(12);
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    responses.add(exchange -> events.add(exchange.getRequestURI().getQuery()));
+    responses.add(exchange -> {
+      events.add(exchange.getRequestURI().getQuery());
+      response(200, "true", "Content-Type", "application/json").handle(exchange);
+    });
+    respond(200, "true");
+    respond(403, "ends the next attempt");
     client
         .locks()
         .withTtl(Duration.ofNanos(1))
@@ -103,6 +111,7 @@ class ConsulClientTest {
               }
             });
     assertThat(events.take()).endsWith("release=s");
+    assertThat(errors.take()).hasMessageContaining("ends the next attempt");
   }
 
   @Test
@@ -306,6 +315,27 @@ class ConsulClientTest {
     FencedLock lock = client.locks().withTtl(Duration.ofMillis(300)).acquire("a");
     assertThat(lock.fence()).isEqualTo(12);
     assertThat(lock.ended().get().isHeld()).isFalse();
+    for (int i = 0; i < 3; i++) {
+      respond(200, "true"); // a late renewal, the release and the end of the session
+    }
+    lock.close();
+  }
+
+  @Test
+  void repeatsARequestThatWasDeniedWhileItsTokenWasReplaced(@TempDir Path directory)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "old");
+    responses.add(exchange -> {
+      Files.writeString(file, "new");
+      response(403, "ACL not found", "Content-Type", "text/plain").handle(exchange);
+    });
+    respond(200, "true");
+    respond(403, "Permission denied");
+    try (ConsulClient rotating = builder.tokenFile(file).build()) {
+      rotating.kv().put("a", "1");
+      assertFails(Kind.DENIED, () -> rotating.kv().put("a", "2"));
+    }
+    assertThat(requests).hasSize(3);
   }
 
   private void handle(HttpExchange exchange) throws IOException {

@@ -113,7 +113,7 @@ class EnvironmentTest {
         .forEach((host, exceptions) ->
             assertThat(
                     new Environment(Map.of("HTTP_PROXY", "proxy:1", "NO_PROXY", exceptions))
-                        .proxies(List.of(URI.create("http://" + host + ":1"))))
+                        .proxies(List.of(URI.create("http://" + host + ":1")), new HostNames()))
                 .as(host)
                 .isEmpty());
   }

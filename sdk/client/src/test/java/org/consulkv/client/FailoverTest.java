@@ -151,6 +151,8 @@ class FailoverTest {
     assertThat(first.requests.take()).contains("\"NodeChecks\":[]");
     assertThat(second.requests.take()).isEqualTo("PUT /v1/session/renew/s");
     assertThat(lock.isHeld()).isTrue();
+    second.otherwise = 404;
+    lock.close();
   }
 
   @Test
@@ -296,7 +298,9 @@ class FailoverTest {
     first.answer(503, "stopping"); // the blocking query
     first.answer(200, "[]").answer(200, "true").answer(200, KEY);
     first.otherwise = 404;
-    assertThat(alone().locks().acquire("a").fence()).isEqualTo(7);
+    try (FencedLock lock = alone().locks().acquire("a")) {
+      assertThat(lock.fence()).isEqualTo(7);
+    }
   }
 
   /// Returns a client of the first agent only, as behind a load balancer.

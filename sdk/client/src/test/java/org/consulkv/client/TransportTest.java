@@ -24,8 +24,8 @@ class TransportTest {
             new Credentials("", null, "", error -> {}),
             Map.of(),
             Duration.ofSeconds(1),
-            HttpClient.newHttpClient(),
-            false)) {
+            new HttpClients(HttpClient.newHttpClient()),
+            new HostNames())) {
       assertThat(transport.request(address.toString(), "/v1/kv/a").build().version())
           .contains(HttpClient.Version.HTTP_1_1);
     }
