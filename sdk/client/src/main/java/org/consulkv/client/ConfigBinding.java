@@ -10,6 +10,17 @@ import org.jspecify.annotations.Nullable;
 /// A configuration record that follows the keys of one or more folders. [Kv#configuration(String,
 /// Class)] creates it.
 ///
+/// In an outage it keeps its record. Only [#close] blocks, and no method throws.
+///
+/// ```java
+/// record Shop(int maxItems, Duration timeout, Optional<String> banner) {}
+///
+/// try (ConfigBinding<Shop> binding = consul.kv().configuration("shop/", Shop.class)) {
+///   Shop shop = binding.get(); // from shop/max-items, shop/timeout and shop/banner
+///   System.out.println(shop.maxItems() + " items within " + shop.timeout());
+/// }
+/// ```
+///
 /// Threading: thread-safe; a lock serializes the callbacks of the folders' watches, which write to
 /// volatile fields.
 ///
@@ -55,6 +66,8 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
   }
 
   /// Stops following the keys. [#get] still returns the last record.
+  ///
+  /// Blocks while the listener is running, as [Subscription#close] describes.
   @Override
   public void close() {
     watches.forEach(Watch::close);

@@ -9,6 +9,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The folders of a [ConfigBinding], and your converters for their values. It is immutable.
+///
+/// No method blocks or contacts an agent.
+///
+/// ```java
+/// record Shop(int maxItems, InetSocketAddress database) {}
+///
+/// ConfigSource source =
+///     ConfigSource.of("config/all", "config/shop")
+///         .withConverter(InetSocketAddress.class, host -> new InetSocketAddress(host, 5432));
+/// ConfigBinding<Shop> shop = consul.kv().configuration(source, Shop.class);
+/// ```
 public final class ConfigSource {
   private final List<String> folders;
   private final Map<Class<?>, ValueFormat> converters;
@@ -20,6 +31,8 @@ public final class ConfigSource {
 
   /// Treats each prefix as a folder. A later one overrides the values and lists of an earlier one;
   /// records and maps are merged.
+  ///
+  /// @throws IllegalArgumentException if there is no prefix
   public static ConfigSource of(String... prefixes) {
     if (prefixes.length == 0) {
       throw new IllegalArgumentException("a configuration needs at least one prefix");

@@ -22,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Consul ignores unknown parameters, so the client probes the agent before it uses an extension.
 ///
+/// ```java
+/// try (ConsulClient client = ConsulClient.builderFromEnvironment().build()) {
+///   client.kv().put("greeting", "hello");
+///   System.out.println(client.kv().getText("greeting").orElseThrow());
+/// }
+/// ```
+///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
   private final Transport transport;
@@ -34,17 +41,24 @@ public final class ConsulClient implements AutoCloseable {
     this.reads = new Reads(transport, background, Consistency.DEFAULT, state, new AtomicBoolean());
   }
 
-  /// Returns a client for an address such as `http://127.0.0.1:8500`. It connects on first use.
+  /// Returns a client for an address such as `http://127.0.0.1:8500`. It does not block, and
+  /// connects on first use, so it succeeds in an outage.
+  ///
+  /// @throws IllegalArgumentException if the address does not have the form `http://host:port` or
+  ///   `https://host:port`
   public static ConsulClient of(URI address) {
     return builder(address).build();
   }
 
-  /// Returns a client that fails over between agents, as [#builder(List)] describes.
+  /// Returns a client that fails over between agents, as [#builder(List)] describes. It does not
+  /// block, and connects on first use, so it succeeds in an outage.
+  ///
+  /// @throws IllegalArgumentException if the list is empty or an address is invalid
   public static ConsulClient of(List<URI> addresses) {
     return builder(addresses).build();
   }
 
-  /// Returns a builder for a client with a token, TLS settings or another timeout.
+  /// Returns a builder for a client with a token, TLS settings or another timeout. Does not block.
   public static Builder builder(URI address) {
     return builder(List.of(address));
   }
@@ -52,6 +66,8 @@ public final class ConsulClient implements AutoCloseable {
   /// Returns a builder for a client of several agents of one datacenter. It uses the first until
   /// that fails, and then the next. Reads, watches and locks continue there; a write does only if
   /// the client could not connect.
+  ///
+  /// Does not block. [Builder#build] checks the addresses.
   public static Builder builder(List<URI> addresses) {
     return new Builder(addresses, new Environment(Map.of()));
   }
@@ -59,32 +75,46 @@ public final class ConsulClient implements AutoCloseable {
   /// Returns a builder with the settings of the variables that the `consul` command honours, such
   /// as `CONSUL_HTTP_ADDR`, `CONSUL_HTTP_TOKEN_FILE` and `CONSUL_CACERT`. Commas separate several
   /// addresses. The default is the agent on this machine.
+  ///
+  /// Does not block.
+  ///
+  /// @throws IllegalArgumentException if a variable has an invalid value
   public static Builder builderFromEnvironment() {
     return builderFromEnvironment(System.getenv());
   }
 
-  /// Like [#builderFromEnvironment()], with these variables.
+  /// Like [#builderFromEnvironment()], with these variables. Does not block.
+  ///
+  /// @throws IllegalArgumentException if a variable has an invalid value
   public static Builder builderFromEnvironment(Map<String, String> variables) {
     return new Environment(Map.copyOf(variables)).builder();
   }
 
-  /// Keys, transactions and watches.
+  /// Returns the keys, with transactions and watches. Does not block.
   public Kv kv() {
     return new Kv(reads);
   }
 
-  /// Locks and leader election, with a TTL and a lock delay of 15 seconds.
+  /// Returns locks, semaphores and leader election, with a TTL and a lock delay of 15 seconds. Does
+  /// not block.
   public Locks locks() {
     return new Locks(reads.withoutState(), Locks.Settings.DEFAULT);
   }
 
-  /// Service registration and discovery.
+  /// Returns service registration and discovery. Does not block.
   public Services services() {
     return new Services(reads);
   }
 
   /// Gets the certificate of a service for mutual TLS, and keeps it up to date. The token needs
   /// `service:write`.
+  ///
+  /// Blocks for two requests. In an outage it throws, unless the agent still has a certificate for
+  /// the service.
+  ///
+  /// @throws ConsulException if a request fails or is denied
+  /// @throws IllegalArgumentException if the name is empty
+  /// @throws IllegalStateException if the client is closed
   public ServiceIdentity identity(String service) {
     return new ServiceIdentity(reads, service);
   }
@@ -92,8 +122,14 @@ public final class ConsulClient implements AutoCloseable {
   /// Calls any endpoint and returns the body of the response. Paths below `/v1/agent/` go only to
   /// the first address.
   ///
+  /// Blocks for up to the client's timeout. In an outage it throws. Every method but `GET` counts
+  /// as a write, and is not repeated on another agent once it was sent.
+  ///
   /// @param pathAndQuery percent-encoded, such as `/v1/catalog/nodes?stale`
-  /// @throws ConsulException unless the status is from 200 to 299
+  /// @throws ConsulException if the call fails, or the status is not from 200 to 299
+  /// @throws IllegalArgumentException if the method is invalid, or the path does not start with a
+  ///   slash or is not encoded
+  /// @throws IllegalStateException if the client is closed
   public String request(String method, String pathAndQuery, String body) {
     if (!pathAndQuery.startsWith("/")) {
       throw new IllegalArgumentException("the path must start with a slash");
@@ -103,13 +139,31 @@ public final class ConsulClient implements AutoCloseable {
   }
 
   /// Deregisters all services and waits once for their drain time. Then stops all watches and
-  /// elections, and releases locks.
+  /// elections, and releases all locks.
+  ///
+  /// Blocks for at most the client's timeout plus the longest drain time, however much is open. In
+  /// an outage it retries the releases until then; what is left expires by its TTL. A thread that
+  /// is already interrupted skips the drain time, and a later interrupt ends the wait.
+  ///
+  /// It does not throw: errors go to the error handler. You may call it repeatedly, and from a
+  /// callback.
   @Override
   public void close() {
     background.close(transport::close);
   }
 
   /// The settings of a client.
+  ///
+  /// No method contacts an agent, and only [#build] reads files.
+  ///
+  /// ```java
+  /// ConsulClient client =
+  ///     ConsulClient.builder(URI.create("https://consul.example.com:8501"))
+  ///         .tokenFile(Path.of("/run/secrets/consul-token"))
+  ///         .caCertificates(Path.of("/etc/consul/ca.pem"))
+  ///         .onError(error -> System.err.println(error.getMessage()))
+  ///         .build();
+  /// ```
   ///
   /// Threading: confined to one thread.
   public static final class Builder {
@@ -139,14 +193,17 @@ public final class ConsulClient implements AutoCloseable {
     }
 
     /// Sets the secret of the ACL token. It replaces a token file that was set before.
+    ///
+    /// @throws IllegalArgumentException unless it consists of printable ASCII characters
     public Builder token(String token) {
       this.token = Credentials.requireValid("the token", token);
       this.tokenFile = null;
       return this;
     }
 
-    /// Reads the token from a file, and again when that changes. Until the file has content, the
-    /// [#token] that was set before applies.
+    /// Reads the token from a file, and again for each request, so you can rotate it without a
+    /// restart. Until the file has content, the [#token] that was set before applies. While the
+    /// file is missing or empty later, the last token applies.
     public Builder tokenFile(Path file) {
       this.tokenFile = file;
       return this;
@@ -176,13 +233,15 @@ public final class ConsulClient implements AutoCloseable {
       return this;
     }
 
-    /// Trusts only the CA certificates in a PEM file, or in the files of a directory.
+    /// Trusts only the CA certificates in a PEM file, or in the files of a directory. After they
+    /// change, new requests use the new ones.
     public Builder caCertificates(Path fileOrDirectory) {
       tls.authorities = fileOrDirectory;
       return this;
     }
 
-    /// Presents a certificate to the agent. Both files have the PEM format.
+    /// Presents a certificate to the agent. Both files have the PEM format. After they change, new
+    /// requests use the new certificate, as soon as the key belongs to it.
     public Builder clientCertificate(Path certificate, Path key) {
       tls.certificate = certificate;
       tls.key = key;
@@ -209,8 +268,10 @@ public final class ConsulClient implements AutoCloseable {
       return this;
     }
 
-    /// Limits the time of a call, from connecting to the end of the response. The default is 10
-    /// seconds.
+    /// Limits the time of a call, from connecting to the end of the response, and of
+    /// [ConsulClient#close]. The default is 10 seconds.
+    ///
+    /// @throws IllegalArgumentException unless it is positive
     public Builder timeout(Duration timeout) {
       this.timeout = Transport.requirePositive("timeout", timeout);
       return this;
@@ -225,13 +286,18 @@ public final class ConsulClient implements AutoCloseable {
     }
 
     /// Receives the errors of background work and of your callbacks. By default they are logged
-    /// with `System.Logger`.
+    /// with `System.Logger`. A checked exception or an `Error` arrives as the cause of a
+    /// `CompletionException`.
+    ///
+    /// Several threads may call it at once. It delays their work, so it should not block. If it
+    /// throws, both errors are logged.
     public Builder onError(Consumer<? super RuntimeException> onError) {
       this.onError = onError;
       return this;
     }
 
-    /// Creates the client. It connects on first use.
+    /// Creates the client. It blocks only to read the files of the settings. It connects on first
+    /// use, so it succeeds in an outage.
     ///
     /// @throws IllegalArgumentException if a setting or a file cannot be used
     public ConsulClient build() {

@@ -13,6 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A call failed. Expected outcomes, such as a missing key or a refused compare-and-set, are return
 /// values.
+///
+/// ```java
+/// try {
+///   consul.kv().put("orders/7", "paid");
+/// } catch (ConsulException e) {
+///   switch (e.kind()) {
+///     case UNREACHABLE -> System.out.println("not sent: safe to repeat");
+///     case TIMEOUT, CONNECTION_LOST, SERVER_ERROR -> System.out.println("read the key to know");
+///     default -> throw e;
+///   }
+/// }
+/// ```
 public final class ConsulException extends RuntimeException {
   /// The cause of a failure.
   public enum Kind {

@@ -10,6 +10,17 @@ import java.util.concurrent.ExecutionException;
 /// An acquired lock or permit of a semaphore, which is renewed until you close it. A process can
 /// lose a lock before it notices, so protect writes with [#fence] or [KvOperation#checkHeld].
 ///
+/// It survives an outage that is shorter than the rest of its TTL. Only [#close] blocks, and no
+/// method throws.
+///
+/// ```java
+/// try (FencedLock lock = consul.locks().acquire("report/lock")) {
+///   TxnResult result =
+///       consul.kv().transaction(KvOperation.checkHeld(lock), KvOperation.put("report/sum", "42"));
+///   System.out.println(result.succeeded() ? "written" : "the lock was lost");
+/// }
+/// ```
+///
 /// Threading: thread-safe.
 public final class FencedLock implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -52,13 +63,18 @@ public final class FencedLock implements AutoCloseable {
     return !ended.isDone() && !session.remaining().isNegative();
   }
 
-  /// Completes when the lock is lost, or just before it is released.
+  /// Returns a future that completes when the lock is lost, or just before it is released. In an
+  /// outage, that is one TTL after the last renewal. Its dependent actions delay the release, so
+  /// they should not block.
   public CompletableFuture<FencedLock> ended() {
     return ended.copy();
   }
 
-  /// Releases the lock; also call it after a loss. If the agent cannot be reached, the error goes
-  /// to the client's error handler and the lock expires.
+  /// Releases the lock; also call it after a loss. You may call it repeatedly.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it notifies the error handler and keeps
+  /// trying, after that time in the background. If the client is closed before an agent is back,
+  /// the lock expires.
   @Override
   public void close() {
     monitor.close();

@@ -9,7 +9,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The key-value store. Text is encoded as UTF-8. Keys do not start with a slash.
+/// The key-value store. Text is encoded as UTF-8.
+///
+/// A key is invalid if it is empty, starts with a slash, or has a part that is empty, `.` or `..`.
+/// The same applies to a prefix, except that it may be empty.
+///
+/// ```java
+/// Kv kv = consul.kv();
+/// kv.put("shop/stock", "10");
+///
+/// KvEntry stock = kv.get("shop/stock").orElseThrow();
+/// if (!kv.compareAndSet(stock.key(), stock.modifyIndex(), "9")) {
+///   System.out.println("someone else has changed the stock");
+/// }
+/// ```
 ///
 /// Threading: thread-safe.
 public final class Kv {
@@ -22,42 +35,91 @@ public final class Kv {
   }
 
   /// Returns a copy whose reads, watches and configuration bindings have this consistency. It does
-  /// not affect transactions.
+  /// not affect transactions, and does not block.
   public Kv withConsistency(Consistency consistency) {
     return new Kv(reads.with(consistency));
   }
 
   /// Returns the entry of a key, if it exists.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key) {
     return entry(reads.get(path(key)));
   }
 
   /// Returns the value of a key as text, if it exists.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Optional<String> getText(String key) {
     return get(key).map(KvEntry::text);
   }
 
   /// Returns the entries whose keys start with the prefix, ordered by key.
+  ///
+  /// It omits keys that the token may not read. Blocks for up to the client's timeout. In an outage
+  /// it throws, unless an agent can answer with [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public List<KvEntry> list(String prefix) {
     return reads.get(prefixPath(prefix) + "?recurse").list(KvEntry::new);
   }
 
   /// Returns the keys that start with the prefix, in order.
+  ///
+  /// It omits keys that the token may not read. Blocks for up to the client's timeout. In an outage
+  /// it throws, unless an agent can answer with [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public List<String> keys(String prefix) {
     return reads.get(prefixPath(prefix) + "?keys").list(Json::text);
   }
 
   /// Writes text.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public void put(String key, String value) {
     put(key, value.getBytes(UTF_8));
   }
 
   /// Writes bytes.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public void put(String key, byte[] value) {
     transport.put(path(key), value).requireOk();
   }
 
   /// Writes a key that is deleted after the TTL. Consul does not support this.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalArgumentException if the key is invalid, or the TTL is not positive
+  /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, Duration ttl) {
     String target = path(key) + "?ttl=" + Transport.format(Transport.requirePositive("ttl", ttl));
     transport.requiring("expiring keys").put(target, value.getBytes(UTF_8)).requireOk();
@@ -65,7 +127,13 @@ public final class Kv {
 
   /// Restarts the TTL of a key. Consul does not support this.
   ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
   /// @return false if the key does not exist or has no TTL
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public boolean renew(String key) {
     String target = path(key).replaceFirst("/kv/", "/kv-renew/");
     return transport.requiring("expiring keys").put(target, Transport.NO_BODY).json().isTrue();
@@ -73,28 +141,55 @@ public final class Kv {
 
   /// Writes a key unless it has changed.
   ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
   /// @param modifyIndex [KvEntry#modifyIndex] as you read it, or 0 if the key must not exist
   /// @return whether the value was written
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public boolean compareAndSet(String key, long modifyIndex, String value) {
     return transport.put(path(key) + "?cas=" + modifyIndex, value.getBytes(UTF_8)).json().isTrue();
   }
 
-  /// The previous values of keys. Consul does not support this.
+  /// Returns the previous values of keys, which Consul does not support. Does not block.
   public KvHistory history() {
     return new KvHistory(reads);
   }
 
   /// Deletes a key if it exists.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public void delete(String key) {
     transport.send("DELETE", path(key), Transport.NO_BODY).requireOk();
   }
 
   /// Deletes all keys that start with the prefix.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public void deletePrefix(String prefix) {
     transport.send("DELETE", prefixPath(prefix) + "?recurse", Transport.NO_BODY).requireOk();
   }
 
   /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, KvBinding binding) {
     requireValid(Transport.requireText("the key", key));
     List<KvOperation> operations = List.of(KvOperation.put(key, value).withBinding(binding));
@@ -103,7 +198,13 @@ public final class Kv {
 
   /// Replaces the checks of a key; [KvBinding#NONE] removes them. Consul does not support this.
   ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
   /// @return false if the key does not exist
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public boolean bind(String key, KvBinding binding) {
     String target = healthTarget("kv-health", path(key));
     Transport agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
@@ -112,12 +213,25 @@ public final class Kv {
 
   /// Reports that a key with a [KvBinding#ttl] check is passing. Consul does not support this.
   ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
   /// @return false if the key does not exist or has no such check
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public boolean heartbeat(String key) {
     return heartbeat(key, KvHealth.Status.PASSING, "");
   }
 
   /// Like [#heartbeat(String)], with any status and an output.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public boolean heartbeat(String key, KvHealth.Status status, String output) {
     String query = "?status=" + status.text() + "&note=" + Transport.encode(output);
     Transport.Response response =
@@ -130,6 +244,14 @@ public final class Kv {
   }
 
   /// Returns the health of a key, if it exists. Consul does not support this.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Optional<KvHealth> health(String key) {
     return reads
         .requiring(KvBinding.FEATURE)
@@ -140,6 +262,14 @@ public final class Kv {
   }
 
   /// Returns the health of all keys that start with the prefix. Consul does not support this.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public List<KvHealth> listHealth(String prefix) {
     return reads
         .requiring(KvBinding.FEATURE)
@@ -147,8 +277,8 @@ public final class Kv {
         .list(KvHealth::of);
   }
 
-  /// Returns the keys for reads in which a key exists only while all its checks pass. Consul does
-  /// not support this.
+  /// Returns a view in which a key exists only while all its checks pass. Consul does not support
+  /// it. Does not block.
   public PassingKeys passing() {
     return new PassingKeys(reads.requiring(KvBinding.FEATURE));
   }
@@ -162,11 +292,25 @@ public final class Kv {
   }
 
   /// Executes all operations atomically, or none if one of them fails.
+  ///
+  /// The result reports an operation that fails. Blocks for up to the client's timeout. In an
+  /// outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalStateException if the client is closed
   public TxnResult transaction(KvOperation... operations) {
     return transaction(List.of(operations));
   }
 
   /// Executes all operations atomically, or none if one of them fails.
+  ///
+  /// The result reports an operation that fails. Blocks for up to the client's timeout. In an
+  /// outage it throws, and is not repeated.
+  ///
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalStateException if the client is closed
   public TxnResult transaction(List<KvOperation> operations) {
     return execute(agentsFor(operations), encode(operations), false);
   }
@@ -174,7 +318,13 @@ public final class Kv {
   /// Executes one of two lists atomically, depending on whether all conditions hold. Consul does
   /// not support this.
   ///
+  /// The result reports an operation that fails. Blocks for up to the client's timeout. In an
+  /// outage it throws, and is not repeated.
+  ///
   /// @param conditions operations whose names start with `check`
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied. On Consul the kind is `UNSUPPORTED`
+  /// @throws IllegalStateException if the client is closed
   public TxnResult transaction(
       List<KvOperation> conditions, List<KvOperation> then, List<KvOperation> otherwise) {
     List<KvOperation> all = Stream.of(conditions, then, otherwise).flatMap(List::stream).toList();
@@ -186,17 +336,48 @@ public final class Kv {
 
   /// Reports the current entry before it returns, and then each new one from another thread.
   /// Changes in quick succession may be merged.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch watch(String key, Consumer<? super Optional<KvEntry>> listener) {
     return reads.watch(path(key), Kv::first, listener);
   }
 
   /// Like [#watch], for all entries whose keys start with the prefix.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
     return reads.watch(prefixPath(prefix) + "?recurse", Kv::entries, listener);
   }
 
   /// Reports the current entries below a prefix before it returns, and then every write once and in
   /// order from another thread, also across reconnections. Consul does not support this.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails, and with the kind `UNSUPPORTED`
+  ///   on Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch stream(String prefix, Consumer<? super KvChanges> listener) {
     return ChangeStream.ofKeys(reads, prefixPath(prefix) + "?recurse").start(listener);
   }
@@ -207,25 +388,60 @@ public final class Kv {
   /// values in the record's constructor: after an invalid change, the binding keeps its record, and
   /// the client's error handler is called.
   ///
+  /// Blocks until it has read the keys. In an outage it starts with stale data if there is any,
+  /// keeps its record, and catches up; see [Watch].
+  ///
   /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
   ///   component has an unsupported type
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state
+  /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(String prefix, Class<T> type) {
     return configuration(ConfigSource.of(prefix), type);
   }
 
   /// Like [#configuration(String, Class)]. Also reports the first record before it returns, and
   /// then each different one from another thread.
+  ///
+  /// Blocks until it has read the keys. In an outage it starts with stale data if there is any,
+  /// keeps its record, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state
+  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
+  ///   component has an unsupported type
+  /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(
       String prefix, Class<T> type, Consumer<? super T> listener) {
     return configuration(ConfigSource.of(prefix), type, listener);
   }
 
   /// Like [#configuration(String, Class)], with several folders or your own converters.
+  ///
+  /// Blocks until it has read the keys. In an outage it starts with stale data if there is any,
+  /// keeps its record, and catches up; see [Watch].
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state
+  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
+  ///   component has an unsupported type
+  /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(ConfigSource source, Class<T> type) {
     return configuration(source, type, value -> {});
   }
 
   /// Like [#configuration(String, Class, Consumer)], with several folders or your own converters.
+  ///
+  /// Blocks until it has read the keys. In an outage it starts with stale data if there is any,
+  /// keeps its record, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state
+  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
+  ///   component has an unsupported type
+  /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(
       ConfigSource source, Class<T> type, Consumer<? super T> listener) {
     return new ConfigBinding<>(reads, source, type, listener);

@@ -9,6 +9,15 @@ import java.util.Map;
 
 /// The checks that decide the health of a key: existing checks that it names, and at most one of
 /// its own. By default, the agent at the client's first address probes. It is immutable.
+///
+/// No method blocks or contacts an agent.
+///
+/// ```java
+/// KvBinding ready =
+///     KvBinding.http("http://{value}/ready", Duration.ofSeconds(5))
+///         .deleteAfter(Duration.ofHours(1));
+/// consul.kv().put("pool/a", "10.0.0.5:8080", ready);
+/// ```
 public final class KvBinding {
   /// No checks. Such a key counts as passing.
   public static final KvBinding NONE = new KvBinding(List.of(), Map.of(), "", false);
@@ -36,47 +45,65 @@ public final class KvBinding {
   }
 
   /// Names a check of the agent's node.
+  ///
+  /// @throws IllegalArgumentException if the id is empty
   public static KvBinding check(String id) {
     return NONE.andCheck(id);
   }
 
   /// Names a check of any node.
+  ///
+  /// @throws IllegalArgumentException if the id is empty
   public static KvBinding check(String node, String id) {
     return NONE.andCheck(node, id);
   }
 
   /// An HTTP check that belongs to the key.
+  ///
+  /// @throws IllegalArgumentException unless the interval is positive
   public static KvBinding http(URI url, Duration interval) {
     return http(url.toString(), interval);
   }
 
   /// As [#http(URI, Duration)], for a URL that may have [#VALUE]: `http://{value}/ready`.
+  ///
+  /// @throws IllegalArgumentException unless the interval is positive
   public static KvBinding http(String url, Duration interval) {
     return own(Map.of("HTTP", url, "Interval", format("interval", interval)));
   }
 
   /// A TCP check of `host:port` that belongs to the key.
+  ///
+  /// @throws IllegalArgumentException unless the interval is positive
   public static KvBinding tcp(String address, Duration interval) {
     return own(Map.of("TCP", address, "Interval", format("interval", interval)));
   }
 
   /// A gRPC health check of `host:port` that belongs to the key.
+  ///
+  /// @throws IllegalArgumentException unless the interval is positive
   public static KvBinding grpc(String address, Duration interval) {
     return own(Map.of("GRPC", address, "Interval", format("interval", interval)));
   }
 
   /// A TTL check that belongs to the key, and fails unless it gets a [Kv#heartbeat(String)] this
   /// often.
+  ///
+  /// @throws IllegalArgumentException unless the time is positive
   public static KvBinding ttl(Duration ttl) {
     return own(Map.of("TTL", format("ttl", ttl)));
   }
 
   /// Returns this binding with an additional check of the agent's node.
+  ///
+  /// @throws IllegalArgumentException if the id is empty
   public KvBinding andCheck(String id) {
     return andCheck("", id);
   }
 
   /// Returns this binding with an additional check of any node.
+  ///
+  /// @throws IllegalArgumentException if the id is empty
   public KvBinding andCheck(String node, String id) {
     List<Map<String, String>> more = new ArrayList<>(named);
     more.add(Map.of("Node", node, "CheckID", Transport.requireText("the id", id)));
@@ -87,6 +114,8 @@ public final class KvBinding {
   /// `/v1/agent/check/register`: `withField("ExpectStatus", List.of(200, 204))`.
   ///
   /// @param value a string, number, boolean or duration, or an immutable list or map
+  /// @throws IllegalStateException if this binding has no check of its own
+  /// @throws IllegalArgumentException if the value is a duration that is not positive
   public KvBinding withField(String field, Object value) {
     if (own.isEmpty()) {
       throw new IllegalStateException("only a check of the key's own has fields");
@@ -97,6 +126,8 @@ public final class KvBinding {
   }
 
   /// Returns a copy whose key is deleted once it has been critical for this long.
+  ///
+  /// @throws IllegalArgumentException unless the time is positive
   public KvBinding deleteAfter(Duration time) {
     return new KvBinding(named, own, format("time", time), fromServers);
   }

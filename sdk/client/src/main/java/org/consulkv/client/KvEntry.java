@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A key with its value. It is immutable.
+/// A key with its value. It is immutable. No method blocks or throws.
 public final class KvEntry {
   private final String key;
   private final byte[] value;

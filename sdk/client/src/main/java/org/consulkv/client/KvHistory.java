@@ -8,6 +8,13 @@ import java.util.Optional;
 /// Reads the history of keys. The servers need `kv_history`, which `-dev` enables. A call fails
 /// with status 400 without it, and with 410 if the history does not reach back far enough.
 ///
+/// ```java
+/// for (KvHistory.Change change : consul.kv().history().changes("shop/", 10)) {
+///   System.out.println(change.time() + " " + change.key() + " by " + change.accessorId());
+/// }
+/// Optional<KvEntry> before = consul.kv().history().get("shop/limit", Duration.ofHours(1));
+/// ```
+///
 /// Threading: thread-safe.
 public final class KvHistory {
   private final Reads reads;
@@ -22,6 +29,9 @@ public final class KvHistory {
   /// @param message the message of the sync that made the change; otherwise empty
   /// @param created whether the key did not exist before
   /// @param entry the result; empty if the key was deleted
+  /// @param key the whole key
+  /// @param index the index of the write
+  /// @param time when it was written
   public record Change(
       String key,
       long index,
@@ -32,18 +42,42 @@ public final class KvHistory {
       Optional<KvEntry> entry) {}
 
   /// Returns the latest changes of the keys that start with the prefix, the newest first.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public List<Change> changes(String prefix, int limit) {
     String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
     return read(path + "?recurse&limit=" + limit).list(KvHistory::change);
   }
 
   /// Returns the entry of a key as it was this long ago, if it existed.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the key is invalid, or the age is not positive
+  /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, Duration age) {
     return Kv.entry(
         read(Kv.path(key) + "?at=" + Transport.format(Transport.requirePositive("age", age))));
   }
 
   /// Returns the entry of a key as it was at an index, if it existed.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, long index) {
     return Kv.entry(read(Kv.path(key) + "?at=" + index));
   }

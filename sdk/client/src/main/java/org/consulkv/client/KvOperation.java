@@ -8,6 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /// One operation of a transaction. It is immutable.
+///
+/// No method blocks or contacts an agent. Pass the operations to [Kv#transaction(KvOperation...)].
+///
+/// ```java
+/// KvEntry job = consul.kv().get("jobs/new/7").orElseThrow();
+/// List<KvOperation> move =
+///     List.of(
+///         KvOperation.checkIndex(job.key(), job.modifyIndex()),
+///         KvOperation.delete(job.key()),
+///         KvOperation.put("jobs/taken/7", job.text()));
+/// boolean taken = consul.kv().transaction(move).succeeded();
+/// ```
 public final class KvOperation {
   private final String verb;
   private final Map<String, Object> fields;
@@ -81,18 +93,25 @@ public final class KvOperation {
   }
 
   /// Returns this `put` with flags, an unsigned number of your choice.
+  ///
+  /// @throws IllegalStateException if this is not a `put`
   public KvOperation withFlags(long flags) {
     requirePut();
     return with("Flags", flags);
   }
 
   /// Returns this `put` with a time after which the key is deleted. Consul does not support this.
+  ///
+  /// @throws IllegalStateException if this is not a `put`
+  /// @throws IllegalArgumentException unless the TTL is positive
   public KvOperation withTtl(Duration ttl) {
     requirePut();
     return with("TTL", Transport.format(Transport.requirePositive("ttl", ttl)));
   }
 
   /// Returns this `put` with checks that replace those of the key. Consul does not support this.
+  ///
+  /// @throws IllegalStateException if this is not a `put`
   public KvOperation withBinding(KvBinding binding) {
     requirePut();
     return boundTo(binding);

@@ -8,6 +8,15 @@ import java.util.function.Consumer;
 /// Distributed locks, semaphores and leader election. Locks are not reentrant and not fair, and do
 /// not belong to a thread.
 ///
+/// ```java
+/// Optional<FencedLock> acquired = consul.locks().tryAcquire("report/lock", Duration.ofMinutes(1));
+/// if (acquired.isPresent()) {
+///   try (FencedLock lock = acquired.get()) {
+///     System.out.println("writing the report with the fencing number " + lock.fence());
+///   }
+/// }
+/// ```
+///
 /// Threading: immutable, so thread-safe.
 public final class Locks {
   /// The end of a lock delay wakes no blocking query.
@@ -32,7 +41,7 @@ public final class Locks {
   /// Receives the results of an election, alternately and on one thread.
   public interface LeaderListener {
     /// This candidate is the leader now. Start the work on another thread and return. If this
-    /// throws, the candidate resigns.
+    /// throws, the error handler is notified, and the candidate resigns and runs again.
     void elected(FencedLock leadership);
 
     /// This candidate is no longer the leader. Stop the work before you return: if the election was
@@ -50,6 +59,11 @@ public final class Locks {
 
   /// Returns a copy whose locks are lost if they cannot be renewed for this time. By default,
   /// servers require at least 10 seconds.
+  ///
+  /// Does not block.
+  ///
+  /// @throws IllegalArgumentException unless it is positive. Acquiring fails if the servers refuse
+  ///   it
   public Locks withTtl(Duration ttl) {
     return new Locks(
         reads,
@@ -59,6 +73,10 @@ public final class Locks {
 
   /// Returns a copy whose locks cannot be acquired for this time after they were lost, from 0 to 60
   /// seconds. A release has no delay.
+  ///
+  /// Does not block.
+  ///
+  /// @throws IllegalArgumentException if it is out of that range
   public Locks withLockDelay(Duration delay) {
     if (delay.isNegative() || delay.compareTo(Duration.ofMinutes(1)) > 0) {
       throw new IllegalArgumentException(
@@ -68,23 +86,45 @@ public final class Locks {
   }
 
   /// Returns a copy that writes this value to the keys that it locks, such as the leader's address.
+  ///
+  /// Does not block.
   public Locks withValue(String value) {
     return new Locks(reads, new Settings(settings.ttl(), settings.lockDelay(), value));
   }
 
   /// Returns the value that the current holder wrote; empty if the lock is free.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws.
+  ///
+  /// @throws ConsulException if the read fails or is denied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Optional<String> holder(String key) {
     return leader(Kv.entry(transport.get(Kv.path(key)))).map(Leader::value);
   }
 
   /// Reports the holder of a lock before it returns, and then each new one from another thread;
   /// empty while the lock is free. The caller need not be a candidate.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch watchLeader(String key, Consumer<? super Optional<Leader>> listener) {
     return reads.watch(Kv.path(key), json -> leader(Kv.first(json)), listener);
   }
 
   /// Returns a semaphore whose keys are below a prefix. It has the settings of this object, and
   /// shares its permits with `consul lock -n`.
+  ///
+  /// Does not block.
+  ///
+  /// @throws IllegalArgumentException unless the number of permits is positive
   public Semaphore semaphore(String prefix, int permits) {
     if (permits < 1) {
       throw new IllegalArgumentException("permits must be positive, not " + permits);
@@ -93,11 +133,30 @@ public final class Locks {
   }
 
   /// Waits until the lock is acquired.
+  ///
+  /// Blocks without a limit. In an outage it notifies the error handler and keeps waiting.
+  ///
+  /// @throws InterruptedException if the thread is interrupted; it then holds nothing
+  /// @throws ConsulException if the agent refuses the token or a setting, or has a wrong
+  ///   certificate
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed, also during the wait
   public FencedLock acquire(String key) throws InterruptedException {
     return tryAcquire(key, ChronoUnit.FOREVER.getDuration()).orElseThrow();
   }
 
   /// Acquires the lock if that is possible within the time. With zero it tries once.
+  ///
+  /// Blocks for this time, plus that of its last requests, each of which takes up to the client's
+  /// timeout. In an outage it notifies the error handler and keeps trying until the time has
+  /// passed.
+  ///
+  /// @return empty if others held it until then
+  /// @throws InterruptedException if the thread is interrupted; it then holds nothing
+  /// @throws ConsulException if the agent refuses the token or a setting, or has a wrong
+  ///   certificate, or if an outage lasts until the time has passed
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed, also during the wait
   public Optional<FencedLock> tryAcquire(String key, Duration wait) throws InterruptedException {
     return tryAcquire(new KeyLockSession(transport, key, settings), key, wait);
   }
@@ -127,6 +186,29 @@ public final class Locks {
 
   /// Makes this process a candidate until you close the result. A leader that loses its lock is a
   /// candidate again.
+  ///
+  /// Blocks for one read, and not for the result of the election. In an outage it notifies the
+  /// error handler and returns. A leader is revoked after one TTL of an outage.
+  ///
+  /// ```java
+  /// Locks.LeaderListener scheduler =
+  ///     new Locks.LeaderListener() {
+  ///       @Override
+  ///       public void elected(FencedLock leadership) {
+  ///         System.out.println("start the jobs");
+  ///       }
+  ///
+  ///       @Override
+  ///       public void revoked() {
+  ///         System.out.println("stop the jobs");
+  ///       }
+  ///     };
+  /// Subscription election = consul.locks().elect("scheduler/leader", scheduler);
+  /// ```
+  ///
+  /// @throws ConsulException if the agent refuses the token, or has a wrong certificate
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Subscription elect(String key, LeaderListener listener) {
     try {
       holder(key); // a wrong key or token fails here and not in the background
@@ -206,6 +288,12 @@ public final class Locks {
 
   /// A lock with several holders. All contenders must use the same number of permits.
   ///
+  /// ```java
+  /// try (FencedLock permit = consul.locks().semaphore("imports", 3).acquire()) {
+  ///   System.out.println("one of at most three imports: " + permit.key());
+  /// }
+  /// ```
+  ///
   /// Threading: immutable, so thread-safe.
   public final class Semaphore {
     private final String prefix;
@@ -217,14 +305,32 @@ public final class Locks {
     }
 
     /// Waits until a permit is acquired.
+    ///
+    /// Blocks without a limit. In an outage it notifies the error handler and keeps waiting.
+    ///
+    /// @throws InterruptedException if the thread is interrupted; it then holds nothing
+    /// @throws ConsulException if the agent refuses the token or a setting, or has a wrong
+    ///   certificate
+    /// @throws IllegalArgumentException if the prefix is empty or invalid
+    /// @throws IllegalStateException if the holders use another number of permits, the prefix has a
+    ///   lock that is not a semaphore, or the client is closed
     public FencedLock acquire() throws InterruptedException {
       return tryAcquire(ChronoUnit.FOREVER.getDuration()).orElseThrow();
     }
 
     /// Acquires a permit if that is possible within the time. With zero it tries once.
     ///
-    /// @throws IllegalStateException if the holders use another number of permits, or the prefix
-    ///   has a lock that is not a semaphore
+    /// Blocks for this time, plus that of its last requests, each of which takes up to the client's
+    /// timeout. In an outage it notifies the error handler and keeps trying until the time has
+    /// passed.
+    ///
+    /// @return empty if others held it until then
+    /// @throws InterruptedException if the thread is interrupted; it then holds nothing
+    /// @throws ConsulException if the agent refuses the token or a setting, or has a wrong
+    ///   certificate, or if an outage lasts until the time has passed
+    /// @throws IllegalArgumentException if the prefix is empty or invalid
+    /// @throws IllegalStateException if the holders use another number of permits, the prefix has a
+    ///   lock that is not a semaphore, or the client is closed
     public Optional<FencedLock> tryAcquire(Duration wait) throws InterruptedException {
       return Locks.this.tryAcquire(
           new SemaphoreSession(reads, prefix, permits, settings), prefix, wait);

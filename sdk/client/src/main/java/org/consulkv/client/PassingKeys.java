@@ -10,6 +10,14 @@ import java.util.regex.Pattern;
 /// Reads the keys whose checks all pass, including those without checks. A key that becomes
 /// unhealthy looks deleted, and one that recovers looks written.
 ///
+/// ```java
+/// consul.kv().put("pool/a", "10.0.0.5:80", KvBinding.tcp(KvBinding.VALUE, Duration.ofSeconds(5)));
+///
+/// for (KvEntry backend : consul.kv().passing().list("pool/")) {
+///   System.out.println(backend.text() + " is healthy");
+/// }
+/// ```
+///
 /// Threading: thread-safe.
 public final class PassingKeys {
   private static final Pattern ADDRESS =
@@ -23,27 +31,76 @@ public final class PassingKeys {
     this.reads = reads;
   }
 
-  /// Like [Kv#get].
+  /// Returns the entry of a key, if it exists and is passing.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key) {
     return Kv.entry(reads.get(passing(Kv.path(key))));
   }
 
-  /// Like [Kv#list].
+  /// Returns the passing entries whose keys start with the prefix, ordered by key.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public List<KvEntry> list(String prefix) {
     return reads.get(tree(prefix)).list(KvEntry::new);
   }
 
-  /// Like [Kv#watch].
+  /// Like [Kv#watch], for a key that exists only while it is passing.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state, and
+  ///   with the kind `UNSUPPORTED` on Consul
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch watch(String key, Consumer<? super Optional<KvEntry>> listener) {
     return reads.watch(passing(Kv.path(key)), Kv::first, listener);
   }
 
-  /// Like [Kv#watchPrefix].
+  /// Like [Kv#watchPrefix], for the passing keys.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state, and
+  ///   with the kind `UNSUPPORTED` on Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
     return reads.watch(tree(prefix), Kv::entries, listener);
   }
 
-  /// Like [Kv#stream].
+  /// Like [Kv#stream], for the passing keys.
+  ///
+  /// Blocks until the listener has returned for the first time. In an outage it starts with stale
+  /// data if there is any, keeps reconnecting, and catches up; see [Watch].
+  ///
+  /// If the listener throws in its first call, this method throws the same. Later, whatever it
+  /// throws goes to the error handler, and it still gets the next change.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails, and with the kind `UNSUPPORTED`
+  ///   on Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
   public Watch stream(String prefix, Consumer<? super KvChanges> listener) {
     return ChangeStream.ofKeys(reads, tree(prefix)).start(listener);
   }
@@ -51,11 +108,27 @@ public final class PassingKeys {
   /// Returns a load balancer for the keys below a prefix whose values have the form `host:port`. It
   /// ignores other keys, such as folders. An instance has the prefix as its name and the key as its
   /// id.
+  ///
+  /// Blocks for the first read. In an outage it starts with stale data if there is any, and keeps
+  /// its last instances.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state, and
+  ///   with the kind `UNSUPPORTED` on Consul
+  /// @throws IllegalArgumentException if the prefix is empty or invalid
+  /// @throws IllegalStateException if the client is closed
   public LoadBalancer balancer(String prefix) {
     return balancer(prefix, LoadBalancer.Options.DEFAULT);
   }
 
   /// Like [#balancer(String)], with other options. All keys have the weight 1, and no zone.
+  ///
+  /// Blocks for the first read. In an outage it starts with stale data if there is any, and keeps
+  /// its last instances.
+  ///
+  /// @throws ConsulException if the first read is denied, or fails and there is no saved state, and
+  ///   with the kind `UNSUPPORTED` on Consul
+  /// @throws IllegalArgumentException if the prefix is empty or invalid
+  /// @throws IllegalStateException if the client is closed
   public LoadBalancer balancer(String prefix, LoadBalancer.Options options) {
     Function<Json, List<ServiceInstance>> parse =
         json ->

@@ -14,6 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// The certificate of a service and the roots of its cluster, for mutual TLS. Both are watched, so
 /// existing contexts use renewed certificates and new roots.
 ///
+/// In an outage, the last certificate and roots remain.
+///
+/// ```java
+/// try (ServiceIdentity web = consul.identity("web")) {
+///   HttpClient http = HttpClient.newBuilder().sslContext(web.clientContext("prices")).build();
+///   HttpRequest request = HttpRequest.newBuilder(URI.create("https://10.0.0.7:8443/")).build();
+///   System.out.println(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+/// }
+/// ```
+///
 /// Threading: thread-safe.
 public final class ServiceIdentity implements AutoCloseable {
   private final Transport transport;
@@ -46,12 +56,22 @@ public final class ServiceIdentity implements AutoCloseable {
   ///
   /// The server must call `setNeedClientAuth(true)`, and callers must use TLS 1.3; otherwise the
   /// handshake fails.
+  ///
+  /// This method does not block. While no agent is reachable, open connections continue and new
+  /// ones fail.
+  ///
+  /// @throws IllegalStateException if the JVM does not support TLS 1.3
   public SSLContext serverContext() {
     return context(true, this::authorize);
   }
 
   /// Returns a context that connects only to instances of a service. The name in the certificate
   /// replaces the check of the host name.
+  ///
+  /// Neither this method nor a handshake contacts an agent, so it works in an outage until the
+  /// certificate expires.
+  ///
+  /// @throws IllegalStateException if the JVM does not support TLS 1.3
   public SSLContext clientContext(String destination) {
     return context(
         false,
@@ -63,12 +83,14 @@ public final class ServiceIdentity implements AutoCloseable {
         });
   }
 
-  /// The current certificate of this service.
+  /// Returns the current certificate of this service, and in an outage the last one. Does not
+  /// block.
   public X509Certificate certificate() {
     return keys.certificate();
   }
 
-  /// Stops the renewal.
+  /// Stops the renewal. Existing contexts work until the certificate expires. It does not wait for
+  /// an agent, and does not throw.
   @Override
   public void close() {
     leafWatch.close();
