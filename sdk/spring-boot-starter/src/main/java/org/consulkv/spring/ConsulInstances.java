@@ -1,5 +1,8 @@
 package org.consulkv.spring;
 
+import org.springframework.cloud.client.ServiceInstance;
+import org.consulkv.client.LoadBalancer;
+import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,22 +17,59 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 /// Threading: thread-safe; guarded by its own lock.
 public final class ConsulInstances implements AutoCloseable {
   private final Services services;
-  private final Map<String, List<String>> tags;
+  private final ConsulKvProperties.Balancing settings;
+  private final LoadBalancer.Options options;
+  private final Map<String, OutlierEjection> ejections = new HashMap<>();
   private final Map<String, PushedSupplier> watches = new TreeMap<>();
   private final List<Consumer<PushedSupplier>> observers = new ArrayList<>();
 
-  ConsulInstances(Services services, Map<String, List<String>> tags) {
+  ConsulInstances(Services services, ConsulKvProperties.Balancing settings) {
     this.services = services;
-    this.tags = tags;
+    this.settings = settings;
+    options =
+        LoadBalancer.Options.DEFAULT
+            .withFailureLimit(settings.failureLimit())
+            .withEjectionTime(settings.ejectionTime(), settings.maxEjectionTime())
+            .withStallTime(settings.stallTime());
   }
 
   /// Returns the supplier to pass to `withBase` of Spring's builder. Changes are pushed to it, so
   /// add no `withCaching`. Its flux emits the current instances and each change, and does not
-  /// complete.
-  public synchronized ServiceInstanceListSupplier supplier(String service) {
+  /// complete. The lists for a request omit ejected instances. It does not fall back to other
+  /// discovery clients.
+  ///
+  /// Does not block. In an outage, the last known instances remain; if there are none, the flux
+  /// fails with a `ConsulException`.
+  public ServiceInstanceListSupplier supplier(String service) {
+    return ejection(service).filter(watch(service));
+  }
+
+  synchronized OutlierEjection ejection(String service) {
+    return ejections.computeIfAbsent(
+        service, name -> new OutlierEjection(options, settings.failureStatuses()));
+  }
+
+  /// Asks the agent for the healthy instances.
+  List<ServiceInstance> read(String service) {
+    return PushedSupplier.convert(services.healthy(service, tags(service)));
+  }
+
+  /// Returns the instances that the load balancers have, without services that have none.
+  Map<String, List<ServiceInstance>> candidates() {
+    Map<String, List<ServiceInstance>> all = new HashMap<>();
+    watches().forEach(watch -> all.put(watch.getServiceId(), watch.current()));
+    all.values().removeIf(List::isEmpty);
+    return all;
+  }
+
+  private String[] tags(String service) {
+    return settings.tags().getOrDefault(service, List.of()).toArray(String[]::new);
+  }
+
+  synchronized PushedSupplier watch(String service) {
     PushedSupplier watch = watches.get(service);
     if (watch == null) {
-      watch = new PushedSupplier(services, service, tags.getOrDefault(service, List.of()));
+      watch = new PushedSupplier(service, listener -> services.watch(service, listener, tags(service)));
       watches.put(service, watch);
       for (Consumer<PushedSupplier> observer : observers) {
         observer.accept(watch);

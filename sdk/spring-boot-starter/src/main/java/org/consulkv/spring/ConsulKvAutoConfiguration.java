@@ -1,5 +1,9 @@
 package org.consulkv.spring;
 
+import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.beans.factory.ObjectProvider;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.net.URI;
@@ -26,7 +30,7 @@ import org.springframework.util.StringUtils;
 @AutoConfiguration
 @ConditionalOnProperty(name = "consul-kv.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConsulKvProperties.class)
-@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class})
+@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class, HealthGroups.Boot3.class, HealthGroups.Boot4.class})
 class ConsulKvAutoConfiguration {
   private static final String SPRING_CLOUD = "spring.cloud.consul.";
 
@@ -63,13 +67,16 @@ class ConsulKvAutoConfiguration {
 
   @Bean
   Registrar consulKvRegistrar(
-      ConsulClient client, ConsulKvProperties properties, ApplicationContext context) {
+      ConsulClient client, ConsulKvProperties properties, ApplicationContext context, ObjectProvider<ApplicationAvailability> availability) {
+    // Listeners run in the order of their creation. This one must have recorded a change of the
+    // readiness before the registrar asks Actuator.
+    availability.getIfAvailable();
     return new Registrar(client.services(), properties.registration(), context);
   }
 
   @Bean
   ConsulInstances consulKvInstances(ConsulClient client, ConsulKvProperties properties) {
-    return new ConsulInstances(client.services(), properties.loadBalancer().tags());
+    return new ConsulInstances(client.services(), properties.loadBalancer());
   }
 
   /// Returns the first of these properties of Spring Cloud Consul that has a value.
@@ -84,6 +91,24 @@ class ConsulKvAutoConfiguration {
   @ConditionalOnProperty(name = "consul-kv.load-balancer.enabled", matchIfMissing = true)
   @LoadBalancerClients(defaultConfiguration = SupplierConfiguration.class)
   static class LoadBalancing {}
+
+  /// Without our load balancer, Spring's would use these clients. So they share its switch.
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnDiscoveryEnabled
+  @ConditionalOnExpression("${consul-kv.discovery.enabled:${consul-kv.load-balancer.enabled:true}}")
+  static class Discovery {
+    @Bean
+    CatalogDiscoveryClient consulKvDiscoveryClient(
+        ConsulClient client, ConsulInstances instances, ApplicationContext context) {
+      return new CatalogDiscoveryClient(client.services(), instances, context);
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "spring.cloud.discovery.reactive.enabled", matchIfMissing = true)
+    ReactiveDiscoveryAdapter consulKvReactiveDiscoveryClient(CatalogDiscoveryClient blocking) {
+      return new ReactiveDiscoveryAdapter(blocking);
+    }
+  }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(MeterBinder.class)

@@ -1,5 +1,6 @@
 package org.consulkv.spring;
 
+import java.util.Set;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,8 @@ record ConsulKvProperties(
     @Nullable Duration timeout,
     @Nullable String stateDirectory,
     @DefaultValue Instance registration,
-    @DefaultValue Balancing loadBalancer) {
+    @DefaultValue Balancing loadBalancer,
+    @DefaultValue Discovery discovery) {
 
   /// The properties `consul-kv.registration.*`.
   ///
@@ -49,6 +51,8 @@ record ConsulKvProperties(
   /// @param zone Zone of the instance in its region.
   /// @param ttl Time without a heartbeat after which the instance is critical.
   /// @param drain Time for which the application keeps serving after it has deregistered.
+  /// @param healthGroup Health group of Actuator that must be up; empty for none. Defaults to
+  ///   readiness, if that group exists.
   record Instance(
       @DefaultValue("true") boolean enabled,
       @DefaultValue("false") boolean agentless,
@@ -62,12 +66,55 @@ record ConsulKvProperties(
       @DefaultValue("") String region,
       @DefaultValue("") String zone,
       @DefaultValue("15s") Duration ttl,
-      @DefaultValue("1s") Duration drain) {}
+      @DefaultValue("1s") Duration drain,
+      @Nullable String healthGroup,
+      @DefaultValue HttpCheck httpCheck) {}
+
+  /// The properties `consul-kv.registration.http-check.*`.
+  ///
+  /// @param path Path that the agent requests on the registered host and port.
+  /// @param url URL that the agent requests, instead of a path.
+  /// @param interval Time between two requests.
+  /// @param timeout Time limit of a request.
+  /// @param tlsSkipVerify Whether the agent accepts any certificate.
+  record HttpCheck(
+      @Nullable String path,
+      @Nullable URI url,
+      @DefaultValue("5s") Duration interval,
+      @DefaultValue("5s") Duration timeout,
+      @DefaultValue("false") boolean tlsSkipVerify) {
+    HttpCheck {
+      if (path != null && url != null) {
+        throw new IllegalArgumentException("set either path or url of the HTTP check, not both");
+      }
+      if (path != null && !path.startsWith("/")) {
+        throw new IllegalArgumentException("path must start with a slash, not " + path);
+      }
+    }
+  }
 
   /// The properties `consul-kv.load-balancer.*`.
   ///
   /// @param enabled Whether load-balanced clients get their instances from consul-kv.
   /// @param tags Tags that an instance must have, by the name of its service.
+  /// @param failureLimit Consecutive calls that eject an instance if they fail or get no answer; 0
+  ///   for no ejection.
+  /// @param failureStatuses HTTP statuses that count as a failure of the instance.
+  /// @param stallTime Time after which calls without an answer eject an instance; 0 for never.
+  /// @param ejectionTime Time of the first ejection. It doubles while the instance keeps failing.
+  /// @param maxEjectionTime Time of the longest ejection.
   record Balancing(
-      @DefaultValue("true") boolean enabled, @DefaultValue Map<String, List<String>> tags) {}
+      @DefaultValue("true") boolean enabled,
+      @DefaultValue Map<String, List<String>> tags,
+      @DefaultValue("3") int failureLimit,
+      @DefaultValue({"500", "502", "503", "504"}) Set<Integer> failureStatuses,
+      @DefaultValue("1s") Duration stallTime,
+      @DefaultValue("5s") Duration ejectionTime,
+      @DefaultValue("1m") Duration maxEjectionTime) {}
+
+  /// The properties `consul-kv.discovery.*`.
+  ///
+  /// @param enabled Whether to provide discovery clients. Defaults to
+  ///   consul-kv.load-balancer.enabled.
+  record Discovery(@Nullable Boolean enabled) {}
 }

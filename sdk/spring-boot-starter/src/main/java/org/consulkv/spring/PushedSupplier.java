@@ -1,10 +1,11 @@
 package org.consulkv.spring;
 
+import java.util.function.Function;
+import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.client.Services;
 import org.consulkv.client.Watch;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -26,27 +27,31 @@ import reactor.core.scheduler.Schedulers;
 ///
 /// Threading: thread-safe. Only the watch emits, one list at a time.
 final class PushedSupplier implements ServiceInstanceListSupplier {
+  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
+
   /// Reactor's value for a cache that never expires.
   private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
   private final String service;
   private final Sinks.Many<List<ServiceInstance>> lists = Sinks.many().replay().latest();
-  private final Flux<List<ServiceInstance>> instances;
+  private final Mono<Watch> start;
   private final Disposable.Swap closer = Disposables.swap();
   private volatile @Nullable Watch watch;
-  private volatile int size;
+  private volatile List<ServiceInstance> current = List.of();
+  private volatile boolean failed;
 
-  PushedSupplier(Services services, String service, List<String> tags) {
+  /// @param open starts the watch with a listener
+  PushedSupplier(String service, Function<Consumer<List<org.consulkv.client.ServiceInstance>>, Watch> open) {
     this.service = service;
-    instances =
-        Mono.fromCallable(() -> services.watch(service, this::push, tags.toArray(String[]::new)))
+    start =
+        Mono.fromCallable(() -> open.apply(this::push))
+            .doOnError(error -> failed = true)
             .doOnNext(started -> {
               watch = started;
               closer.replace(started::close);
             })
             .subscribeOn(Schedulers.boundedElastic())
-            .cache(started -> FOREVER, error -> Duration.ZERO, () -> Duration.ZERO)
-            .thenMany(lists.asFlux());
+            .cache(started -> FOREVER, error -> Duration.ZERO, () -> Duration.ZERO);
   }
 
   @Override
@@ -56,11 +61,26 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
 
   @Override
   public Flux<List<ServiceInstance>> get() {
-    return instances;
+    return start.thenMany(lists.asFlux());
   }
 
   int size() {
-    return size;
+    return current.size();
+  }
+
+  List<ServiceInstance> current() {
+    return current;
+  }
+
+  /// Whether the watch has not started, although it was tried.
+  boolean hasFailedToStart() {
+    return failed && watch == null;
+  }
+
+  /// Joins or makes an attempt to start, for a call that does not wait for it.
+  void startInBackground() {
+    start.subscribe(
+        null, error -> LOG.log(System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
   }
 
   boolean isStale() {
@@ -74,8 +94,13 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
   }
 
   private void push(List<org.consulkv.client.ServiceInstance> healthy) {
-    lists.tryEmitNext(healthy.stream().map(PushedSupplier::convert).toList()).orThrow();
-    size = healthy.size();
+    List<ServiceInstance> converted = convert(healthy);
+    current = converted;
+    lists.tryEmitNext(converted).orThrow();
+  }
+
+  static List<ServiceInstance> convert(List<org.consulkv.client.ServiceInstance> instances) {
+    return instances.stream().map(PushedSupplier::convert).toList();
   }
 
   private static ServiceInstance convert(org.consulkv.client.ServiceInstance instance) {

@@ -1,5 +1,7 @@
 package org.consulkv.spring;
 
+import java.util.function.BooleanSupplier;
+import java.net.URI;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +21,8 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 
-/// Registers the application, which is passing while it accepts traffic.
+/// Registers the application, which is passing while it accepts traffic and its health group is up.
+/// Each heartbeat runs the group's indicators, so one that hangs lets the TTL expire.
 ///
 /// It has the default phase, which is the highest. So it starts after the web server, whose port is
 /// then known, and it stops first: the web server's graceful shutdown begins only after the drain
@@ -64,15 +67,18 @@ final class Registrar
         && environment.getProperty("spring.cloud.consul.discovery.register", Boolean.class, true)) {
       skip("Spring Cloud Consul does. Set spring.cloud.consul.discovery.register=false");
     } else {
-      Registration.Options options =
+      ServiceInstance instance = instance(name, port);
+      BooleanSupplier group = healthGroup();
+      Registration.Options base =
           Registration.Options.DEFAULT
               .withTtl(settings.ttl())
               .withDrain(settings.drain())
-              .withHealth(() -> ready);
+              .withHealth(() -> ready && isUp(group));
+      Registration.Options options = httpCheck(instance).map(base::withHttpCheck).orElse(base);
       registration =
           settings.agentless()
-              ? services.registerAgentless(instance(name, port), options)
-              : services.register(instance(name, port), options);
+              ? services.registerAgentless(instance, options)
+              : services.register(instance, options);
     }
   }
 
@@ -102,6 +108,47 @@ final class Registrar
   boolean isRegistered() {
     Registration current = registration;
     return current != null && current.isRegistered();
+  }
+
+  private BooleanSupplier healthGroup() {
+    String name = Objects.requireNonNullElse(settings.healthGroup(), "readiness");
+    Optional<BooleanSupplier> group =
+        context.getBeanProvider(HealthGroups.class).stream().findFirst().flatMap(groups -> groups.find(name));
+    if (group.isEmpty() && !name.isEmpty()) {
+      String problem =
+          "Actuator has no health group " + name + ". Add Actuator, expose its health endpoint and"
+              + " define the group, or set consul-kv.registration.health-group to an empty value";
+      if (settings.healthGroup() != null) {
+        throw new IllegalArgumentException(problem);
+      } else if (Binder.get(environment)
+          .bind("management.endpoint.health.group.readiness", Bindable.mapOf(String.class, Object.class))
+          .isBound()) {
+        LOG.log(System.Logger.Level.WARNING, problem);
+      }
+    }
+    return group.orElse(() -> true);
+  }
+
+  /// Actuator responds with an error if an indicator throws.
+  private static boolean isUp(BooleanSupplier group) {
+    try {
+      return group.getAsBoolean();
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.WARNING, "a health indicator failed; the instance is critical", e);
+      return false;
+    }
+  }
+
+  private Optional<Registration.HttpCheck> httpCheck(ServiceInstance instance) {
+    ConsulKvProperties.HttpCheck check = settings.httpCheck();
+    String scheme = Boolean.parseBoolean(instance.meta().get("secure")) ? "https" : "http";
+    // Without a host, the instance is on the machine of its agent.
+    String host = instance.host().isEmpty() ? "localhost" : instance.host();
+    URI root = ServiceInstance.of(instance.name(), host, instance.port()).uri(scheme);
+    return Optional.ofNullable(check.path())
+        .map(root::resolve)
+        .or(() -> Optional.ofNullable(check.url()))
+        .map(url -> new Registration.HttpCheck(url, check.interval(), check.timeout(), check.tlsSkipVerify()));
   }
 
   private ServiceInstance instance(String name, int port) {

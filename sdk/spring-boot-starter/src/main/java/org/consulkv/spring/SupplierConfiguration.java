@@ -12,7 +12,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /// Replaces Spring's chains of suppliers in the context of each load balancer. They are the same,
-/// but begin with a [PushedSupplier] instead of a discovery client and a cache.
+/// but begin with a [PushedSupplier] instead of a discovery client and a cache, and omit ejected
+/// instances.
 final class SupplierConfiguration {
   private static final String PREFIX = "spring.cloud.loadbalancer.";
 
@@ -28,9 +29,21 @@ final class SupplierConfiguration {
         environment.getProperty(
             PREFIX + "clients." + service + ".configurations",
             environment.getProperty(PREFIX + "configurations", "default"));
+    OutlierEjection ejection = instances.ejection(service);
+    ServiceInstanceListSupplier all = new FallbackSupplier(instances.watch(service), context);
+    // Ejection comes first, so that calls can leave a zone. A health check keeps its own list.
+    boolean ejectsLast = configuration.equals("health-check");
     ServiceInstanceListSupplierBuilder base =
-        ServiceInstanceListSupplier.builder().withBase(instances.supplier(service));
-    return extend(base, configuration, context).build(context);
+        ServiceInstanceListSupplier.builder().withBase(ejectsLast ? all : ejection.filter(all));
+    ServiceInstanceListSupplier chain = extend(base, configuration, context).build(context);
+    return ejectsLast ? ejection.filter(chain) : chain;
+  }
+
+  /// Spring reports the calls of this service to the bean.
+  @Bean
+  OutlierEjection consulKvEjection(ConsulInstances instances, Environment environment) {
+    return instances.ejection(
+        environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME));
   }
 
   private static ServiceInstanceListSupplierBuilder extend(

@@ -104,7 +104,7 @@ class ConsulKvAutoConfigurationTest {
     Map<String, String> chains =
         Map.of(
             "default",
-            "PushedSupplier",
+            "EjectingSupplier",
             "zone-preference",
             "ZonePreference",
             "weighted",
@@ -116,7 +116,7 @@ class ConsulKvAutoConfigurationTest {
             "request-based-sticky-session",
             "RequestBasedStickySession",
             "health-check",
-            "HealthCheck",
+            "EjectingSupplier",
             "api-version",
             "BlockingApiVersion");
     String[] properties =
