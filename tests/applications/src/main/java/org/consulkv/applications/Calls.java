@@ -1,5 +1,9 @@
 package org.consulkv.applications;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -15,22 +19,31 @@ final class Calls {
 
   private Calls() {}
 
-  /// Works on a request, and returns the id of this process.
+  /// Works on a request, and returns the id of this process. Hangs while the working directory has
+  /// a file `hang-ID`.
   static String answer() {
+    String pid = Long.toString(ProcessHandle.current().pid());
     LockSupport.parkNanos(WORK.toNanos());
-    return Long.toString(ProcessHandle.current().pid());
+    while (Files.exists(Path.of("hang-" + pid))) {
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+    }
+    return pid;
   }
 
   /// Starts a call every 10 ms, without waiting for earlier ones, until the process is killed.
   /// Prints each result as `call NANOS ok ANSWER` or `call NANOS failed ERROR`. On Linux, all
-  /// processes have the same [System#nanoTime].
+  /// processes have the same [System#nanoTime]. A call without an answer after the [#TIMEOUT] is
+  /// printed as failed, but not cancelled.
   static void repeat(Callable<String> call) {
     for (long due = System.nanoTime(); ; due += INTERVAL.toNanos()) {
       while (due - System.nanoTime() > 0) {
         LockSupport.parkNanos(due - System.nanoTime());
       }
       Thread.startVirtualThread(() -> {
-        String result = result(call);
+        String result =
+            CompletableFuture.supplyAsync(() -> result(call), Thread::startVirtualThread)
+                .completeOnTimeout("failed no answer", TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
         System.out.println("call " + System.nanoTime() + " " + result);
       });
     }

@@ -30,11 +30,10 @@ class SpringApplications {
     return Calls.answer();
   }
 
+  /// Has no timeout, which is the default of Spring.
   @Bean
   @LoadBalanced
   RestClient.Builder balanced() {
-    var requests = new JdkClientHttpRequestFactory(HttpCaller.HTTP);
-    requests.setReadTimeout(Calls.TIMEOUT);
-    return RestClient.builder().requestFactory(requests);
+    return RestClient.builder().requestFactory(new JdkClientHttpRequestFactory(HttpCaller.HTTP));
   }
 }

@@ -54,9 +54,14 @@ final class Applications implements AutoCloseable {
 
   /// Starts a [SmallCluster] for the backends, and a second client agent for the caller.
   static Applications withClientAgents(Path consul) throws IOException {
-    SmallCluster cluster = SmallCluster.start(consul);
+    return withClientAgents(consul, "");
+  }
+
+  /// @param further fields of the configuration in JSON, each followed by a comma
+  static Applications withClientAgents(Path consul, String further) throws IOException {
+    SmallCluster cluster = SmallCluster.start(consul, further);
     try {
-      String settings = "\"node_name\": \"caller\", " + ServerProcess.DEFAULTS;
+      String settings = "\"node_name\": \"caller\", " + ServerProcess.DEFAULTS + further;
       return new Applications(
           consul,
           cluster,

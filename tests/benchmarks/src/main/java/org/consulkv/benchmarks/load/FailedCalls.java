@@ -175,7 +175,7 @@ enum FailedCalls implements Scenario {
   }
 
   /// Returns false if calls still fail after the [#LIMIT].
-  private static boolean awaitQuiet(Applications applications) {
+  static boolean awaitQuiet(Applications applications) {
     long start = System.nanoTime();
     BooleanSupplier isOverdue = () -> System.nanoTime() - start > LIMIT.toNanos();
     applications.await(

@@ -42,6 +42,7 @@ final class LongRows {
     for (FailedCalls calls : FailedCalls.values()) {
       rows.put(calls.row, calls);
     }
+    rows.put("calls-spring-faults", new CallsDuringFaults(duration(Duration.ofSeconds(40))));
     rows.put("calls-presence", new PresenceDelay(Applications::withClientAgents));
     rows.put("calls-presence-agentless", new PresenceDelay(Applications::behindBalancer));
     rows.put(

@@ -41,7 +41,7 @@ final class ServerProcess implements AutoCloseable {
 
   /// Denies by default. Requests without a token, which prepare the measurement, use a management
   /// token.
-  private static final String ACL =
+  static final String ACL =
       """
       "acl": {"enabled": true, "default_policy": "deny", "tokens": {"master": "root", "default": "root"}},
       """;

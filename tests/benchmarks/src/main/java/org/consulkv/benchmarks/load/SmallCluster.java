@@ -19,13 +19,19 @@ record SmallCluster(ThreeServers servers, @Nullable ServerProcess client) implem
 
   /// Starts the processes and waits until writes succeed through each of them.
   static SmallCluster start(Path consul) throws IOException {
-    var cluster = new SmallCluster(ThreeServers.start(consul, ServerProcess.DEFAULTS), null);
+    return start(consul, "");
+  }
+
+  /// @param further fields of the configuration in JSON, each followed by a comma
+  static SmallCluster start(Path consul, String further) throws IOException {
+    String settings = ServerProcess.DEFAULTS + further;
+    var cluster = new SmallCluster(ThreeServers.start(consul, settings), null);
     try {
       if (!consul.equals(ServerProcess.ETCD)) {
         ServerProcess leader = cluster.servers.leader();
         cluster =
             new SmallCluster(
-                cluster.servers, ServerProcess.client(consul, leader, ServerProcess.DEFAULTS));
+                cluster.servers, ServerProcess.client(consul, leader, settings));
       }
       cluster.awaitComplete();
       return cluster;
