@@ -1,6 +1,5 @@
 package org.consulkv.spring;
 
-import org.consulkv.client.Watch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.client.ConsulException;
 import org.consulkv.client.Services;
+import org.consulkv.client.Watch;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -64,7 +64,9 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
     Environment environment = context.getEnvironment();
     isLocator =
         environment.getProperty(
-                "spring.cloud.gateway.server.webflux.discovery.locator.enabled", Boolean.class, false)
+                "spring.cloud.gateway.server.webflux.discovery.locator.enabled",
+                Boolean.class,
+                false)
             || environment.getProperty(
                 "spring.cloud.gateway.discovery.locator.enabled", Boolean.class, false);
   }
@@ -100,7 +102,9 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
       resources.add(
           Mono.delay(MONITOR_INTERVAL, Schedulers.boundedElastic())
               .doOnNext(tick -> monitor())
-              .doOnError(error -> LOG.log(System.Logger.Level.WARNING, "cannot report a change of the services", error))
+              .doOnError(error ->
+                  LOG.log(
+                      System.Logger.Level.WARNING, "cannot report a change of the services", error))
               .repeat()
               .retry()
               .subscribe());

@@ -1,14 +1,14 @@
 package org.consulkv.spring;
 
-import org.springframework.cloud.client.ServiceInstance;
-import org.consulkv.client.LoadBalancer;
-import java.util.HashMap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.consulkv.client.LoadBalancer;
 import org.consulkv.client.Services;
+import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 
 /// The bean that supplies the healthy instances of services to Spring Cloud LoadBalancer. You need
@@ -69,7 +69,8 @@ public final class ConsulInstances implements AutoCloseable {
   synchronized PushedSupplier watch(String service) {
     PushedSupplier watch = watches.get(service);
     if (watch == null) {
-      watch = new PushedSupplier(service, listener -> services.watch(service, listener, tags(service)));
+      watch =
+          new PushedSupplier(service, listener -> services.watch(service, listener, tags(service)));
       watches.put(service, watch);
       for (Consumer<PushedSupplier> observer : observers) {
         observer.accept(watch);

@@ -1,9 +1,5 @@
 package org.consulkv.spring;
 
-import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
-import org.springframework.boot.availability.ApplicationAvailability;
-import org.springframework.beans.factory.ObjectProvider;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.net.URI;
@@ -12,11 +8,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -30,7 +30,12 @@ import org.springframework.util.StringUtils;
 @AutoConfiguration
 @ConditionalOnProperty(name = "consul-kv.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConsulKvProperties.class)
-@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class, HealthGroups.Boot3.class, HealthGroups.Boot4.class})
+@Import({
+  HealthConfiguration.Boot3.class,
+  HealthConfiguration.Boot4.class,
+  HealthGroups.Boot3.class,
+  HealthGroups.Boot4.class
+})
 class ConsulKvAutoConfiguration {
   private static final String SPRING_CLOUD = "spring.cloud.consul.";
 
@@ -67,7 +72,10 @@ class ConsulKvAutoConfiguration {
 
   @Bean
   Registrar consulKvRegistrar(
-      ConsulClient client, ConsulKvProperties properties, ApplicationContext context, ObjectProvider<ApplicationAvailability> availability) {
+      ConsulClient client,
+      ConsulKvProperties properties,
+      ApplicationContext context,
+      ObjectProvider<ApplicationAvailability> availability) {
     // Listeners run in the order of their creation. This one must have recorded a change of the
     // readiness before the registrar asks Actuator.
     availability.getIfAvailable();

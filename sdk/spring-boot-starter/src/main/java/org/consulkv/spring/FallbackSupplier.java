@@ -62,7 +62,9 @@ final class FallbackSupplier implements ServiceInstanceListSupplier {
 
   private static List<ReactiveDiscoveryClient> otherClients(ApplicationContext context) {
     List<ReactiveDiscoveryClient> clients = new ArrayList<>();
-    BeanFactoryUtils.beansOfTypeIncludingAncestors(context, ReactiveDiscoveryClient.class).values().stream()
+    BeanFactoryUtils.beansOfTypeIncludingAncestors(context, ReactiveDiscoveryClient.class)
+        .values()
+        .stream()
         .filter(client -> isOtherSource(client, context))
         .forEach(clients::add);
     BeanFactoryUtils.beansOfTypeIncludingAncestors(context, DiscoveryClient.class).values().stream()

@@ -38,13 +38,16 @@ interface HealthGroups {
         return Optional.of(() -> {
           var health = endpoint.healthForPath(name); // null for a group without members
           return health == null
-              || isUp(health.getStatus().getCode(), group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()));
+              || isUp(
+                  health.getStatus().getCode(),
+                  group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()));
         });
       };
     }
   }
 
-  @ConditionalOnClass(name = {BOOT_4, "org.springframework.boot.actuate.endpoint.OperationResponseBody"})
+  @ConditionalOnClass(
+      name = {BOOT_4, "org.springframework.boot.actuate.endpoint.OperationResponseBody"})
   class Boot4 {
     @Bean
     HealthGroups consulKvHealthGroups(
@@ -58,7 +61,9 @@ interface HealthGroups {
         return Optional.of(() -> {
           var health = endpoint.healthForPath(name); // null for a group without members
           return health == null
-              || isUp(health.getStatus().getCode(), group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()));
+              || isUp(
+                  health.getStatus().getCode(),
+                  group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()));
         });
       };
     }

@@ -105,7 +105,9 @@ final class OutlierEjection implements LoadBalancerLifecycle<Object, Object, Ser
     @Override
     @SuppressWarnings("rawtypes") // as in the interface
     public Flux<List<ServiceInstance>> get(Request request) {
-      return getDelegate().get(request).map(all -> detector.available(all, OutlierEjection::address));
+      return getDelegate()
+          .get(request)
+          .map(all -> detector.available(all, OutlierEjection::address));
     }
   }
 }

@@ -1,11 +1,11 @@
 package org.consulkv.spring;
 
-import java.util.function.Function;
-import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consulkv.client.Watch;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -41,7 +41,8 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
   private volatile boolean failed;
 
   /// @param open starts the watch with a listener
-  PushedSupplier(String service, Function<Consumer<List<org.consulkv.client.ServiceInstance>>, Watch> open) {
+  PushedSupplier(
+      String service, Function<Consumer<List<org.consulkv.client.ServiceInstance>>, Watch> open) {
     this.service = service;
     start =
         Mono.fromCallable(() -> open.apply(this::push))
@@ -80,7 +81,8 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
   /// Joins or makes an attempt to start, for a call that does not wait for it.
   void startInBackground() {
     start.subscribe(
-        null, error -> LOG.log(System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
+        null,
+        error -> LOG.log(System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
   }
 
   boolean isStale() {

@@ -1,12 +1,12 @@
 package org.consulkv.spring;
 
-import java.util.function.BooleanSupplier;
-import java.net.URI;
 import java.net.InetAddress;
+import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.client.Services;
@@ -113,15 +113,21 @@ final class Registrar
   private BooleanSupplier healthGroup() {
     String name = Objects.requireNonNullElse(settings.healthGroup(), "readiness");
     Optional<BooleanSupplier> group =
-        context.getBeanProvider(HealthGroups.class).stream().findFirst().flatMap(groups -> groups.find(name));
+        context.getBeanProvider(HealthGroups.class).stream()
+            .findFirst()
+            .flatMap(groups -> groups.find(name));
     if (group.isEmpty() && !name.isEmpty()) {
       String problem =
-          "Actuator has no health group " + name + ". Add Actuator, expose its health endpoint and"
+          "Actuator has no health group "
+              + name
+              + ". Add Actuator, expose its health endpoint and"
               + " define the group, or set consul-kv.registration.health-group to an empty value";
       if (settings.healthGroup() != null) {
         throw new IllegalArgumentException(problem);
       } else if (Binder.get(environment)
-          .bind("management.endpoint.health.group.readiness", Bindable.mapOf(String.class, Object.class))
+          .bind(
+              "management.endpoint.health.group.readiness",
+              Bindable.mapOf(String.class, Object.class))
           .isBound()) {
         LOG.log(System.Logger.Level.WARNING, problem);
       }
@@ -134,7 +140,8 @@ final class Registrar
     try {
       return group.getAsBoolean();
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.WARNING, "a health indicator failed; the instance is critical", e);
+      LOG.log(
+          System.Logger.Level.WARNING, "a health indicator failed; the instance is critical", e);
       return false;
     }
   }
@@ -148,7 +155,9 @@ final class Registrar
     return Optional.ofNullable(check.path())
         .map(root::resolve)
         .or(() -> Optional.ofNullable(check.url()))
-        .map(url -> new Registration.HttpCheck(url, check.interval(), check.timeout(), check.tlsSkipVerify()));
+        .map(url ->
+            new Registration.HttpCheck(
+                url, check.interval(), check.timeout(), check.tlsSkipVerify()));
   }
 
   private ServiceInstance instance(String name, int port) {

@@ -31,8 +31,14 @@ final class SupplierConfiguration {
             environment.getProperty(PREFIX + "configurations", "default"));
     OutlierEjection ejection = instances.ejection(service);
     ServiceInstanceListSupplier all = new FallbackSupplier(instances.watch(service), context);
-    // Ejection comes first, so that calls can leave a zone. A health check keeps its own list.
-    boolean ejectsLast = configuration.equals("health-check");
+    // Ejection comes first, so that calls can leave a zone, unless the chain hides the request.
+    boolean ejectsLast =
+        configuration.equals("health-check")
+            || configuration.equals("subset")
+            || !context
+                .getBean(LoadBalancerClientFactory.class)
+                .getProperties(service)
+                .isCallGetWithRequestOnDelegates();
     ServiceInstanceListSupplierBuilder base =
         ServiceInstanceListSupplier.builder().withBase(ejectsLast ? all : ejection.filter(all));
     ServiceInstanceListSupplier chain = extend(base, configuration, context).build(context);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
+import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -104,7 +105,7 @@ class ConsulKvAutoConfigurationTest {
     Map<String, String> chains =
         Map.of(
             "default",
-            "EjectingSupplier",
+            "FallbackSupplier",
             "zone-preference",
             "ZonePreference",
             "weighted",
@@ -116,7 +117,7 @@ class ConsulKvAutoConfigurationTest {
             "request-based-sticky-session",
             "RequestBasedStickySession",
             "health-check",
-            "EjectingSupplier",
+            "HealthCheck",
             "api-version",
             "BlockingApiVersion");
     String[] properties =
@@ -127,8 +128,7 @@ class ConsulKvAutoConfigurationTest {
                         "spring.cloud.loadbalancer.clients." + name + ".configurations=" + name))
             .toArray(String[]::new);
     try (var context = start(properties)) {
-      chains.forEach((name, type) ->
-          assertThat(supplier(context, name).getClass().getSimpleName()).startsWith(type));
+      chains.forEach((name, type) -> assertThat(chain(supplier(context, name))).contains(type));
     }
   }
 
@@ -138,6 +138,14 @@ class ConsulKvAutoConfigurationTest {
       assertThatThrownBy(() -> supplier(context, "web"))
           .hasMessageContaining("unknown value fastest");
     }
+  }
+
+  /// Returns the names of the classes in a chain of suppliers.
+  private static String chain(ServiceInstanceListSupplier supplier) {
+    return supplier.getClass().getSimpleName()
+        + (supplier instanceof DelegatingServiceInstanceListSupplier link
+            ? " " + chain(link.getDelegate())
+            : "");
   }
 
   private static ServiceInstanceListSupplier supplier(

@@ -1,6 +1,5 @@
 package org.consulkv.spring.portable;
 
-import org.springframework.context.annotation.Primary;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -51,6 +50,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.openfeign.FeignClientBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
@@ -118,8 +118,8 @@ public abstract class HealthAndDiscoveryCases {
 
   @ParameterizedTest
   @ValueSource(strings = {"servlet", "reactive"})
-  void isCriticalWhileTheReadinessGroupIsDown(String type, @TempDir Path folder, ConsulClient consul)
-      throws IOException {
+  void isCriticalWhileTheReadinessGroupIsDown(
+      String type, @TempDir Path folder, ConsulClient consul) throws IOException {
     Path disk = Files.createDirectory(folder.resolve("disk"));
     try (var shop =
         start(
@@ -139,7 +139,8 @@ public abstract class HealthAndDiscoveryCases {
   @Test
   void refusesAHealthGroupThatDoesNotExist() {
     Exception error =
-        assertThrows(Exception.class, () -> start("consul-kv.registration.health-group=typo").close());
+        assertThrows(
+            Exception.class, () -> start("consul-kv.registration.health-group=typo").close());
     assertTrue(String.valueOf(error.getCause()).contains("no health group typo"), error::toString);
   }
 
@@ -172,14 +173,15 @@ public abstract class HealthAndDiscoveryCases {
             "closing", serve(exchange -> exchange.close()),
             "hanging", serve(exchange -> {}));
     try (var shop = start(GATEWAY)) {
-      clients(shop).forEach((client, connect) ->
-          faults.forEach((fault, port) -> {
-            String service = client + "-" + fault;
-            register(consul, service, good);
-            register(consul, service, port);
-            awaitHealthy(consul, service, 2);
-            awaitOnlySuccesses(service, connect.apply(service));
-          }));
+      clients(shop)
+          .forEach((client, connect) ->
+              faults.forEach((fault, port) -> {
+                String service = client + "-" + fault;
+                register(consul, service, good);
+                register(consul, service, port);
+                awaitHealthy(consul, service, 2);
+                awaitOnlySuccesses(service, connect.apply(service));
+              }));
     }
   }
 
@@ -190,11 +192,16 @@ public abstract class HealthAndDiscoveryCases {
         serve(exchange ->
             status(exchange.getRequestURI().getPath().equals("/") ? 500 : 200).handle(exchange));
     List<String> chains =
-        List.of("zone-preference", "weighted", "subset", "request-based-sticky-session", "health-check");
+        List.of(
+            "zone-preference",
+            "weighted",
+            "subset",
+            "request-based-sticky-session",
+            "health-check");
     Stream<String> properties =
-        chains.stream().map(name -> "spring.cloud.loadbalancer.clients." + name + ".configurations=" + name);
-    try (var shop =
-        start(Stream.concat(properties, Stream.of(GATEWAY)).toArray(String[]::new))) {
+        chains.stream()
+            .map(name -> "spring.cloud.loadbalancer.clients." + name + ".configurations=" + name);
+    try (var shop = start(Stream.concat(properties, Stream.of(GATEWAY)).toArray(String[]::new))) {
       for (String service : chains) {
         register(consul, service, good);
         register(consul, service, broken);
@@ -213,7 +220,9 @@ public abstract class HealthAndDiscoveryCases {
 
       var healthy = new AtomicBoolean();
       Registration late =
-          consul.services().register(ServiceInstance.of("late", HOST, port), OPTIONS.withHealth(healthy::get));
+          consul
+              .services()
+              .register(ServiceInstance.of("late", HOST, port), OPTIONS.withHealth(healthy::get));
       DiscoveryClient blocking = gateway.getBean(DiscoveryClient.class);
       await("the name of a critical service", () -> blocking.getServices().contains("late"));
       register(consul, "later", port);
@@ -226,7 +235,8 @@ public abstract class HealthAndDiscoveryCases {
       awaitRoute(gateway, "late");
       assertEquals(port, blocking.getInstances("late").get(0).getPort());
       ReactiveDiscoveryClient reactive = gateway.getBean(ReactiveDiscoveryClient.class);
-      assertEquals(port, Objects.requireNonNull(reactive.getInstances("late").blockFirst()).getPort());
+      assertEquals(
+          port, Objects.requireNonNull(reactive.getInstances("late").blockFirst()).getPort());
     }
   }
 
@@ -240,7 +250,8 @@ public abstract class HealthAndDiscoveryCases {
 
       register(consul, "legacy", serve(status(202)));
       await("a call of the registered instance", () -> legacy.getAsInt() == 202);
-      assertNotEquals(old, shop.getBean(DiscoveryClient.class).getInstances("legacy").get(0).getPort());
+      assertNotEquals(
+          old, shop.getBean(DiscoveryClient.class).getInstances("legacy").get(0).getPort());
     }
   }
 
@@ -249,7 +260,10 @@ public abstract class HealthAndDiscoveryCases {
     int old = serve(status(200));
     try (var shop = start(otherSource(old), "consul-kv.addresses=http://127.0.0.1:9")) {
       for (int i = 0; i < 2; i++) {
-        assertEquals(old, Objects.requireNonNull(shop.getBean(LoadBalancerClient.class).choose("legacy")).getPort());
+        assertEquals(
+            old,
+            Objects.requireNonNull(shop.getBean(LoadBalancerClient.class).choose("legacy"))
+                .getPort());
       }
       DiscoveryClient discovery = shop.getBean(DiscoveryClient.class);
       assertEquals(List.of("legacy"), discovery.getServices());
@@ -258,24 +272,40 @@ public abstract class HealthAndDiscoveryCases {
   }
 
   private static String otherSource(int port) {
-    return "spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://" + HOST + ":" + port;
+    return "spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://"
+        + HOST
+        + ":"
+        + port;
   }
 
   /// Returns, by the name of a client, a factory of calls that return their status. None has a
   /// timeout that expires in a test.
-  private static Map<String, Function<String, IntSupplier>> clients(ConfigurableApplicationContext shop) {
+  private static Map<String, Function<String, IntSupplier>> clients(
+      ConfigurableApplicationContext shop) {
     WebClient web = shop.getBean(WebClient.Builder.class).build();
     RestTemplate template = shop.getBean("restTemplate", RestTemplate.class);
     Map<String, Function<String, IntSupplier>> clients = new LinkedHashMap<>();
     clients.put("rest", service -> restClient(shop, service));
     clients.put(
         "template",
-        service -> () -> template.postForEntity("http://" + service + "/", "body", Void.class).getStatusCode().value());
+        service ->
+            () ->
+                template
+                    .postForEntity("http://" + service + "/", "body", Void.class)
+                    .getStatusCode()
+                    .value());
     clients.put(
         "web",
-        service -> () ->
-            Objects.requireNonNull(web.get().uri("http://" + service + "/").retrieve().toBodilessEntity().block())
-                .getStatusCode().value());
+        service ->
+            () ->
+                Objects.requireNonNull(
+                        web.get()
+                            .uri("http://" + service + "/")
+                            .retrieve()
+                            .toBodilessEntity()
+                            .block())
+                    .getStatusCode()
+                    .value());
     clients.put(
         "feign",
         service -> {
@@ -292,7 +322,13 @@ public abstract class HealthAndDiscoveryCases {
 
   private static IntSupplier restClient(ConfigurableApplicationContext shop, String service) {
     RestClient rest = shop.getBean(RestClient.Builder.class).build();
-    return () -> rest.get().uri("http://" + service + "/").retrieve().toBodilessEntity().getStatusCode().value();
+    return () ->
+        rest.get()
+            .uri("http://" + service + "/")
+            .retrieve()
+            .toBodilessEntity()
+            .getStatusCode()
+            .value();
   }
 
   /// With a broken instance in the rotation, every second call would fail.
@@ -327,7 +363,8 @@ public abstract class HealthAndDiscoveryCases {
   }
 
   private static int get(String url) {
-    return HTTP.sendAsync(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.discarding())
+    return HTTP.sendAsync(
+            HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.discarding())
         .join()
         .statusCode();
   }
@@ -341,13 +378,17 @@ public abstract class HealthAndDiscoveryCases {
   }
 
   private static void awaitHealthy(ConsulClient consul, String service, int count) {
-    await(count + " healthy instances of " + service, () -> consul.services().healthy(service).size() == count);
+    await(
+        count + " healthy instances of " + service,
+        () -> consul.services().healthy(service).size() == count);
   }
 
   private static void await(String what, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - start < Duration.ofSeconds(30).toNanos(), "timed out waiting for " + what);
+      assertTrue(
+          System.nanoTime() - start < Duration.ofSeconds(30).toNanos(),
+          "timed out waiting for " + what);
       LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
     }
   }
@@ -368,6 +409,7 @@ public abstract class HealthAndDiscoveryCases {
             "server.port", "0",
             "server.shutdown", "immediate",
             "consul-kv.registration.drain", "0s"));
-    return application.run(Stream.of(properties).map(property -> "--" + property).toArray(String[]::new));
+    return application.run(
+        Stream.of(properties).map(property -> "--" + property).toArray(String[]::new));
   }
 }

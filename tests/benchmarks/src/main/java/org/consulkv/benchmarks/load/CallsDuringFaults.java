@@ -50,7 +50,8 @@ record CallsDuringFaults(Duration window) implements Scenario {
         backends.add(new Backend(applications));
       }
       applications.awaitPassing(BACKENDS);
-      applications.startCaller(spring(applications, "caller", "--spring.main.web-application-type=none"));
+      applications.startCaller(
+          spring(applications, "caller", "--spring.main.web-application-type=none"));
       var rows = new LinkedHashMap<String, Measurement>();
 
       long start = awaitRecovery(applications, backends);
@@ -105,7 +106,11 @@ record CallsDuringFaults(Duration window) implements Scenario {
     UUID accessor = UUID.randomUUID();
     UUID secret = UUID.randomUUID();
     String token =
-        "{\"AccessorID\":\"" + accessor + "\",\"SecretID\":\"" + secret + "\",\"Policies\":[{\"Name\":\"backend\"}]}";
+        "{\"AccessorID\":\""
+            + accessor
+            + "\",\"SecretID\":\""
+            + secret
+            + "\",\"Policies\":[{\"Name\":\"backend\"}]}";
     Client.awaitOk(applications.callerAgent(), Requests.putOnce("/v1/acl/token", token));
     Files.writeString(applications.folder().resolve("token"), secret.toString());
     return accessor;
@@ -127,7 +132,8 @@ record CallsDuringFaults(Duration window) implements Scenario {
     applications.awaitPassing(BACKENDS);
     long start = System.nanoTime();
     for (Backend backend : backends) {
-      applications.awaitCall("an answer of each backend", start, call -> call.text().equals(backend.pid()));
+      applications.awaitCall(
+          "an answer of each backend", start, call -> call.text().equals(backend.pid()));
     }
     if (!FailedCalls.awaitQuiet(applications)) {
       throw new IllegalStateException("calls fail although there is no fault");

@@ -29,9 +29,7 @@ record SmallCluster(ThreeServers servers, @Nullable ServerProcess client) implem
     try {
       if (!consul.equals(ServerProcess.ETCD)) {
         ServerProcess leader = cluster.servers.leader();
-        cluster =
-            new SmallCluster(
-                cluster.servers, ServerProcess.client(consul, leader, settings));
+        cluster = new SmallCluster(cluster.servers, ServerProcess.client(consul, leader, settings));
       }
       cluster.awaitComplete();
       return cluster;
