@@ -146,8 +146,7 @@ abstract class LockSession {
         });
     try {
       // After the time, the job continues and reports its own errors.
-      boolean unused =
-          settled.await(TimeUnit.NANOSECONDS.convert(transport.timeout()), TimeUnit.NANOSECONDS);
+      settled.await(TimeUnit.NANOSECONDS.convert(transport.timeout()), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -258,6 +258,7 @@ class FailoverTest {
     assertThat(first.requests)
         .contains("PUT /v1/agent/service/deregister/web-10.0.0.7-80?agentless=false");
     first.otherwise = 404;
+    client.close();
   }
 
   @Test

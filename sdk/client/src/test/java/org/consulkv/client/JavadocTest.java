@@ -39,23 +39,6 @@ class JavadocTest {
           "ServiceIdentity",
           "Watch");
 
-  private static final String CLASS =
-      """
-      import java.net.*;
-      import java.net.http.*;
-      import java.nio.file.*;
-      import java.time.*;
-      import java.util.*;
-      import java.util.concurrent.*;
-      import javax.net.ssl.*;
-      import org.consulkv.client.*;
-
-      class %s {
-        void example(ConsulClient consul) throws Exception {
-      %s  }
-      }
-      """;
-
   @Test
   void eachMainTypeHasAnExample() throws IOException {
     for (String type : MAIN_TYPES) {
@@ -73,7 +56,7 @@ class JavadocTest {
         for (int i = 0; i < examples.size(); i++) {
           String name = type + "Example" + i;
           Path source = directory.resolve(name + ".java");
-          Files.writeString(source, CLASS.formatted(name, examples.get(i)));
+          Files.writeString(source, asClass(name, examples.get(i)));
           arguments.add(source.toString());
         }
       }
@@ -95,6 +78,25 @@ class JavadocTest {
             "org.consulkv.client"));
     assertThat(Files.readString(directory.resolve("org/consulkv/client/Kv.html")))
         .contains("language-java", "ConsulException.html");
+  }
+
+  private static String asClass(String name, String example) {
+    return """
+    import java.net.*;
+    import java.net.http.*;
+    import java.nio.file.*;
+    import java.time.*;
+    import java.util.*;
+    import java.util.concurrent.*;
+    import javax.net.ssl.*;
+    import org.consulkv.client.*;
+
+    class %s {
+      void example(ConsulClient consul) throws Exception {
+    %s  }
+    }
+    """
+        .formatted(name, example);
   }
 
   private static List<String> examples(Path source) throws IOException {
