@@ -119,8 +119,8 @@ final class ChangeStream<K, C> implements Watch {
     }
     task =
         reads
-            .background()
-            .repeat(
+            .watches()
+            .start(
                 "stream",
                 self -> {
                   C changes = next(transport.timeout());

@@ -38,7 +38,14 @@ public final class ConsulClient implements AutoCloseable {
   private ConsulClient(Transport transport, Background background, @Nullable StateDirectory state) {
     this.transport = transport;
     this.background = background;
-    this.reads = new Reads(transport, background, Consistency.DEFAULT, state, new AtomicBoolean());
+    this.reads =
+        new Reads(
+            transport,
+            background,
+            Consistency.DEFAULT,
+            state,
+            new AtomicBoolean(),
+            new Watches(background));
   }
 
   /// Returns a client for an address such as `http://127.0.0.1:8500`. It does not block, and

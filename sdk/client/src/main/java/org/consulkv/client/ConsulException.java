@@ -51,6 +51,11 @@ public final class ConsulException extends RuntimeException {
     NO_INSTANCE
   }
 
+  /// The end of a message about too many connections.
+  static final String CONNECTION_LIMIT =
+      "; an agent accepts limits.http_max_conns_per_client connections (200 by default) from all"
+          + " processes with one IP address: close unused watches, or raise that limit";
+
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int MAX_CAUSES = 32;
 
@@ -70,7 +75,15 @@ public final class ConsulException extends RuntimeException {
   }
 
   ConsulException(int status, String call, String body, HttpHeaders headers) {
-    super(call + " failed with status " + status + ": " + body.strip());
+    super(
+        call
+            + " failed with status "
+            + status
+            + ": "
+            + body.strip()
+            + (status == TOO_MANY_REQUESTS && body.contains("concurrent connections")
+                ? CONNECTION_LIMIT
+                : ""));
     this.status = status;
     this.retryAfter =
         status == TOO_MANY_REQUESTS

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.client.ConsulException.Kind;
@@ -18,17 +19,40 @@ import org.jspecify.annotations.Nullable;
 /// Selects healthy instances of a service by weighted round-robin, without a request. A watch
 /// updates them; during an outage, the last known instances remain.
 ///
+/// ```java
+/// HttpClient http = HttpClient.newHttpClient();
+/// try (LoadBalancer web = consul.services().balancer("web")) {
+///   HttpResponse<String> response = web.call(instance -> {
+///     HttpRequest request = HttpRequest.newBuilder(instance.uri("http").resolve("prices"))
+///         .timeout(Duration.ofSeconds(2))
+///         .build();
+///     return http.send(request, HttpResponse.BodyHandlers.ofString());
+///   });
+///   System.out.println(response.body());
+/// }
+/// ```
+///
 /// Use [#call], or use [#next()] and report the outcome with [#succeeded] or [#failed]. An instance
 /// whose calls fail is ejected for a time, even if its checks still pass.
 ///
+/// When an agent restarts, its instances leave discovery although they still serve. So if no
+/// healthy instance remains, the former ones get the calls for the [grace
+/// period][Options#emptyGracePeriod()].
+///
+/// All balancers of a client for one service share one watch, which stops while they are
+/// [idle][Options#idleTimeout()]. The next call of [#call], [#next()] or [#instances] _resumes_ it,
+/// and blocks for up to 1.5 seconds to get the current instances.
+///
 /// Threading: thread-safe; guarded by its own lock, which is not held during a call.
 public final class LoadBalancer implements Watch {
-  private final String name;
-  private final QueryWatch<List<ServiceInstance>> watch;
+  private final SharedWatch.Lease lease;
+  private final Duration emptyGracePeriod;
   private final InstanceSelector selector;
-  private volatile List<ServiceInstance> instances = List.of();
 
-  /// The settings of a load balancer. Start with [#DEFAULT].
+  /// The list that the selector has.
+  private List<ServiceInstance> candidates;
+
+  /// The settings of a load balancer. Start with [#DEFAULT]. No method blocks or contacts an agent.
   ///
   /// @param zone the caller's zone; empty for no preference. Other zones get calls only while no
   ///   instance of this one is usable. An instance without a locality has the zone of its metadata
@@ -41,19 +65,29 @@ public final class LoadBalancer implements Watch {
   ///   weight; zero for none
   /// @param stallTime the time after which `failureLimit` calls without an answer eject an instance
   ///   until it answers; zero for never. It applies to [LoadBalancer#call], and cancels no call
+  /// @param emptyGracePeriod how long the former instances get the calls after the last healthy one
+  ///   has left discovery, for whichever reason; zero to fail at once
+  /// @param idleTimeout the time without a use after which the watch stops; zero for never, which
+  ///   suits callers that must not block
   public record Options(
       String zone,
       int failureLimit,
       Duration ejectionTime,
       Duration maxEjectionTime,
       Duration slowStart,
-      Duration stallTime) {
+      Duration stallTime,
+      Duration emptyGracePeriod,
+      Duration idleTimeout) {
     /// No zone and no slow start. Three calls that fail, or get no answer for a second, eject an
-    /// instance for 5 seconds to 1 minute.
+    /// instance for 5 seconds to 1 minute. The grace period is 30 seconds, and the idle timeout 1
+    /// minute.
     public static final Options DEFAULT =
         new Options("", 3, Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ZERO);
 
     /// Validates the settings.
+    ///
+    /// @throws IllegalArgumentException if a value is negative, or the ejection times are not
+    ///   positive and in order
     public Options {
       Objects.requireNonNull(zone, "zone");
       if (failureLimit < 0) {
@@ -64,41 +98,124 @@ public final class LoadBalancer implements Watch {
       }
       Transport.requireNotNegative("slowStart", slowStart);
       Transport.requireNotNegative("stallTime", stallTime);
+      Transport.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
+      Transport.requireNotNegative("idleTimeout", idleTimeout);
     }
 
-    /// Creates settings with a stall time of one second.
+    /// Creates settings with the stall time, grace period and idle timeout of [#DEFAULT].
+    ///
+    /// @throws IllegalArgumentException if a value is out of range
     public Options(
         String zone,
         int failureLimit,
         Duration ejectionTime,
         Duration maxEjectionTime,
         Duration slowStart) {
-      this(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, Duration.ofSeconds(1));
+      this(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(30),
+          Duration.ofMinutes(1));
     }
 
     /// Returns a copy that prefers this zone.
     public Options withZone(String zone) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout);
     }
 
     /// Returns a copy that ejects an instance after this many consecutive failed calls.
+    ///
+    /// @throws IllegalArgumentException if it is negative
     public Options withFailureLimit(int failureLimit) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout);
     }
 
     /// Returns a copy with these times for the first and the longest ejection.
+    ///
+    /// @throws IllegalArgumentException unless `first` is positive, and `max` at least as long
     public Options withEjectionTime(Duration first, Duration max) {
-      return new Options(zone, failureLimit, first, max, slowStart, stallTime);
+      return new Options(
+          zone, failureLimit, first, max, slowStart, stallTime, emptyGracePeriod, idleTimeout);
     }
 
     /// Returns a copy with this stall time.
+    ///
+    /// @throws IllegalArgumentException if it is negative
     public Options withStallTime(Duration stallTime) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout);
+    }
+
+    /// Returns a copy with this grace period for an empty list.
+    ///
+    /// @throws IllegalArgumentException if it is negative
+    public Options withEmptyGracePeriod(Duration emptyGracePeriod) {
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout);
+    }
+
+    /// Returns a copy with this idle timeout.
+    ///
+    /// @throws IllegalArgumentException if it is negative
+    public Options withIdleTimeout(Duration idleTimeout) {
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout);
     }
 
     /// Returns a copy with this time for the slow start.
+    ///
+    /// @throws IllegalArgumentException if it is negative
     public Options withSlowStart(Duration slowStart) {
-      return new Options(zone, failureLimit, ejectionTime, maxEjectionTime, slowStart, stallTime);
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout);
     }
   }
 
@@ -108,29 +225,41 @@ public final class LoadBalancer implements Watch {
   /// @param <E> its checked exception, such as [IOException]
   @FunctionalInterface
   public interface Call<T extends @Nullable Object, E extends Exception> {
-    /// Throw only if the instance has failed. Return an error that the request itself has caused.
+    /// Sends the request, on the thread of the caller. Return an error that the request itself has
+    /// caused, so that it does not count against the instance.
+    ///
+    /// @throws E if the instance has failed
+    /// @throws InterruptedException if the thread is interrupted
     T run(ServiceInstance instance) throws E, InterruptedException;
   }
 
-  LoadBalancer(String name, QueryWatch<List<ServiceInstance>> watch, Options options) {
-    this.name = name;
-    this.watch = watch;
+  LoadBalancer(Watches.Source source, List<String> tags, Options options) {
+    emptyGracePeriod = options.emptyGracePeriod();
+    lease = source.lease(tags, options.idleTimeout());
     selector =
         new InstanceSelector(
             options, System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
-    watch.start(this::update);
+    candidates = lease.history().healthy();
+    selector.update(candidates);
   }
 
   /// Runs a call with the next instance, and records its outcome. If it could not connect, the
   /// other instances are tried, each once. After any other failure the request may have been sent,
   /// so it is not repeated.
   ///
+  /// Blocks while the call runs on this thread, so give your request a timeout. In an outage, it
+  /// uses the last known instances.
+  ///
   /// @throws E the failure of the last attempt, with the earlier ones as suppressed exceptions
-  /// @throws ConsulException of the kind `NO_INSTANCE` if no instance is healthy
+  /// @throws InterruptedException if the call throws it, which is no failure of the instance
+  /// @throws ConsulException of the kind `NO_INSTANCE` if no instance is healthy, and no grace
+  ///   period applies
+  /// @throws IllegalStateException if the watch has to resume, and the client is closed
   public <T extends @Nullable Object, E extends Exception> T call(Call<T, E> call)
       throws E, InterruptedException {
     List<ServiceInstance> tried = new ArrayList<>();
     List<Exception> failures = new ArrayList<>();
+    lease.use();
     ServiceInstance instance = startCall(tried).orElseThrow(this::noInstance);
     while (true) {
       try {
@@ -154,45 +283,76 @@ public final class LoadBalancer implements Watch {
     }
   }
 
-  /// Returns the next instance; empty if none is healthy.
+  /// Returns the next instance; empty if none is healthy, and no grace period applies. Blocks only
+  /// to resume the watch. In an outage, it uses the last known instances.
+  ///
+  /// @throws IllegalStateException if the watch has to resume, and the client is closed
   public Optional<ServiceInstance> next() {
+    lease.use();
     return select(List.of());
   }
 
-  /// Like [#next()], but waits up to this time for a healthy instance.
-  public synchronized Optional<ServiceInstance> next(Duration timeout) throws InterruptedException {
+  /// Like [#next()], but blocks for up to this time while there is no instance.
+  ///
+  /// @throws InterruptedException if the thread is interrupted while it waits
+  /// @throws IllegalStateException if the watch has to resume, and the client is closed
+  public Optional<ServiceInstance> next(Duration timeout) throws InterruptedException {
     long start = System.nanoTime();
     long limit = TimeUnit.NANOSECONDS.convert(timeout);
-    while (instances.isEmpty() && System.nanoTime() - start < limit) {
-      TimeUnit.NANOSECONDS.timedWait(this, limit - (System.nanoTime() - start));
+    Optional<ServiceInstance> chosen = next();
+    if (chosen.isPresent()) {
+      return chosen;
     }
-    return next();
+    Semaphore updates = new Semaphore(0);
+    Runnable listener = updates::release;
+    lease.addListener(listener);
+    try {
+      do {
+        chosen = next();
+      } while (chosen.isEmpty()
+          && updates.tryAcquire(
+              Math.max(0, limit) - (System.nanoTime() - start), TimeUnit.NANOSECONDS));
+      return chosen;
+    } finally {
+      lease.removeListener(listener);
+    }
   }
 
-  /// Records that an instance has responded to a call.
+  /// Records that an instance has responded to a call. Does not block, and ignores an unknown
+  /// instance.
   public synchronized void succeeded(ServiceInstance instance) {
+    refresh();
     selector.record(instance, true);
   }
 
-  /// Records that an instance has caused a call to fail.
+  /// Records that an instance has caused a call to fail. Does not block, and ignores an unknown
+  /// instance. Other balancers are not affected.
   public synchronized void failed(ServiceInstance instance) {
+    refresh();
     selector.record(instance, false);
   }
 
-  /// All healthy instances, including those that are ejected.
+  /// Returns all healthy instances, including those that are ejected. It is empty during a grace
+  /// period. Blocks only to resume the watch. In an outage, it returns the last known instances.
+  ///
+  /// @throws IllegalStateException if the watch has to resume, and the client is closed
   public List<ServiceInstance> instances() {
-    return instances;
+    lease.use();
+    return lease.history().healthy();
   }
 
+  /// Whether the instances may be out of date: in an outage, during a grace period, and while the
+  /// watch is stopped. Does not block. It counts as a use, but does not resume the watch.
   @Override
   public boolean isStale() {
-    return watch.isStale();
+    return lease.isStale(emptyGracePeriod);
   }
 
-  /// Stops updating the instances.
+  /// Stops updating the instances; the last ones remain. The last balancer of a service blocks
+  /// until the thread of the watch has ended, which needs no agent.
   @Override
   public void close() {
-    watch.close();
+    lease.close();
   }
 
   private static boolean couldNotConnect(Exception error) {
@@ -205,11 +365,11 @@ public final class LoadBalancer implements Watch {
   }
 
   private ConsulException noInstance() {
-    return new ConsulException(
-        Kind.NO_INSTANCE, name + " has no healthy instance" + watch.hiddenNote(), null);
+    return new ConsulException(Kind.NO_INSTANCE, lease.lack(), null);
   }
 
   private synchronized Optional<ServiceInstance> select(List<ServiceInstance> excluded) {
+    refresh();
     return selector.next(excluded);
   }
 
@@ -219,9 +379,11 @@ public final class LoadBalancer implements Watch {
     return chosen;
   }
 
-  private synchronized void update(List<ServiceInstance> healthy) {
-    selector.update(healthy);
-    instances = healthy;
-    notifyAll();
+  private synchronized void refresh() {
+    List<ServiceInstance> current = lease.candidates(emptyGracePeriod);
+    if (!current.equals(candidates)) {
+      selector.update(current);
+    }
+    candidates = current;
   }
 }

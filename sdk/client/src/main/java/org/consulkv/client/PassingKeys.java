@@ -134,7 +134,7 @@ public final class PassingKeys {
         json ->
             Kv.entries(json).stream().flatMap(entry -> instance(prefix, entry).stream()).toList();
     String target = tree(Transport.requireText("the prefix", prefix));
-    return new LoadBalancer(prefix, new QueryWatch<>(reads, target, parse), options);
+    return new LoadBalancer(new Watches.Source(reads, prefix, target, parse), List.of(), options);
   }
 
   private static Optional<ServiceInstance> instance(String prefix, KvEntry entry) {

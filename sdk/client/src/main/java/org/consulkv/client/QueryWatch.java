@@ -3,6 +3,8 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -93,14 +95,38 @@ final class QueryWatch<T> implements Watch {
   /// Reports the first result on this thread, and then each different one on the thread of the
   /// task. A result is saved only if the listener does not throw.
   Watch start(Consumer<? super T> listener) {
-    Runnable delivery =
-        () -> {
-          listener.accept(value());
-          save(state());
-        };
+    Runnable delivery = deliveryTo(listener);
     delivery.run();
-    task = reads.background().repeat("watch", self -> step(self, delivery), () -> closed = true);
+    task =
+        reads.watches().start("watch", self -> step(self, delivery, () -> {}), () -> closed = true);
     return this;
+  }
+
+  /// Continues after [#close], and waits briefly for the first attempt to read. The watch is stale
+  /// until one succeeds.
+  void resume(Consumer<? super T> listener) {
+    stale = true;
+    closed = false;
+    index = 0;
+    Runnable delivery = deliveryTo(listener);
+    CountDownLatch attempted = new CountDownLatch(1);
+    task =
+        reads
+            .watches()
+            .start(
+                "watch", self -> step(self, delivery, attempted::countDown), () -> closed = true);
+    try {
+      var unused = attempted.await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Runnable deliveryTo(Consumer<? super T> listener) {
+    return () -> {
+      listener.accept(value());
+      save(state());
+    };
   }
 
   State<T> state() {
@@ -146,7 +172,7 @@ final class QueryWatch<T> implements Watch {
         });
   }
 
-  private void step(Background.Task self, Runnable delivery) {
+  private void step(Background.Task self, Runnable delivery, Runnable attempted) {
     long startNanos = System.nanoTime();
     long previousIndex = index;
     String currentToken = transport.credentials().token();
@@ -162,6 +188,8 @@ final class QueryWatch<T> implements Watch {
       stale = true;
       index = 0; // the agent may be a new one with smaller indexes
       throw e;
+    } finally {
+      attempted.run();
     }
     if (index <= previousIndex) {
       self.pause(

@@ -20,20 +20,22 @@ record Reads(
     Background background,
     Consistency consistency,
     @Nullable StateDirectory state,
-    AtomicBoolean wasLeaderless) {
+    AtomicBoolean wasLeaderless,
+    Watches watches) {
   /// A server holds a read for about 7 s while it has no leader. An application must start sooner.
-  private static final Duration START_LIMIT = Duration.ofMillis(1500);
+  static final Duration START_LIMIT = Duration.ofMillis(1500);
 
   Reads with(Consistency other) {
-    return new Reads(transport, background, other, state, wasLeaderless);
+    return new Reads(transport, background, other, state, wasLeaderless, watches);
   }
 
   Reads requiring(String feature) {
-    return new Reads(transport.requiring(feature), background, consistency, state, wasLeaderless);
+    return new Reads(
+        transport.requiring(feature), background, consistency, state, wasLeaderless, watches);
   }
 
   Reads withoutState() {
-    return new Reads(transport, background, consistency, null, wasLeaderless);
+    return new Reads(transport, background, consistency, null, wasLeaderless, watches);
   }
 
   Transport.Response get(String target) {

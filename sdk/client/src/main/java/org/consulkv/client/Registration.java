@@ -8,16 +8,50 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance registered. With consul-kv, the instance turns critical as soon as this
 /// process dies; with Consul, after the TTL.
+///
+/// ```java
+/// ServiceInstance instance = ServiceInstance.of("web", "10.0.0.7", 8080);
+/// Path ready = Path.of("/run/web/ready");
+/// Registration.Options options = Registration.Options.DEFAULT
+///     .withHealth(() -> Files.exists(ready))
+///     .withDrain(Duration.ofSeconds(5));
+/// try (Registration registration = consul.services().register(instance, options)) {
+///   Files.createFile(ready);
+///   registration.update();
+///   // Serve requests until it is time to stop.
+/// }
+/// // The instance is drained: stop the server now.
+/// ```
+///
+/// In an outage, heartbeats are retried, and errors go to the client's error handler. An instance
+/// that the agent has lost is registered again.
+///
+/// Threading: thread-safe.
 public interface Registration extends Subscription {
-  /// Reports the health now instead of with the next heartbeat. It does not block.
+  /// Reports the health now instead of with the next heartbeat. Does not block. In an outage, the
+  /// next successful heartbeat reports it.
   void update();
 
-  /// Whether the last contact with the agent has succeeded.
+  /// Whether the last contact with the agent has succeeded. Does not block. It is false in an
+  /// outage, after [#close], and if the instance [was replaced][#isReplaced].
   boolean isRegistered();
 
-  /// Deregisters the instance, and then waits for the drain time, also if the agent cannot be
-  /// reached. Stop serving afterwards. It does not wait if the instance was never healthy, or if
-  /// the thread is interrupted.
+  /// Whether a later process has registered the same ID. That is final: this registration sends no
+  /// more heartbeats, and closing it leaves the other instance as it is. The client's error handler
+  /// gets a [ConsulException] with the status 409 once. Does not block.
+  ///
+  /// Agents of Consul and of consul-kv 2.0 do not report this. There, both processes share the
+  /// instance.
+  default boolean isReplaced() {
+    return false;
+  }
+
+  /// Deregisters the instance, and then blocks for the drain time. Stop serving afterwards. It does
+  /// not wait if the instance was never healthy, or if the thread is interrupted.
+  ///
+  /// In an outage, it also blocks for the timeouts of its requests. It reports their failure to the
+  /// client's error handler, and does not throw; the instance is critical after its TTL at the
+  /// latest.
   @Override
   void close();
 
@@ -46,7 +80,7 @@ public interface Registration extends Subscription {
     }
   }
 
-  /// The settings of a registration. Start with [#DEFAULT].
+  /// The settings of a registration. Start with [#DEFAULT]. No method blocks or contacts an agent.
   ///
   /// @param ttl the instance turns critical after this time without a heartbeat; three are sent in
   ///   it
@@ -60,6 +94,8 @@ public interface Registration extends Subscription {
         new Options(Duration.ofSeconds(15), Duration.ofSeconds(1), () -> true);
 
     /// Validates the settings.
+    ///
+    /// @throws IllegalArgumentException if the TTL is not positive, or the drain time is negative
     public Options {
       Transport.requirePositive("ttl", ttl);
       Transport.requireNotNegative("drain", drain);
@@ -77,11 +113,15 @@ public interface Registration extends Subscription {
     }
 
     /// Returns a copy with this TTL.
+    ///
+    /// @throws IllegalArgumentException unless it is positive
     public Options withTtl(Duration ttl) {
       return new Options(ttl, drain, health, httpCheck);
     }
 
     /// Returns a copy with this drain time.
+    ///
+    /// @throws IllegalArgumentException if it is negative
     public Options withDrain(Duration drain) {
       return new Options(ttl, drain, health, httpCheck);
     }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// The changes of the healthy instances of a service, or all of them. No instance is both written
-/// and deleted.
+/// and deleted. No method blocks or contacts an agent.
 ///
 /// @param index the index of the state that the changes lead to
 /// @param reset whether `written` has all instances, which replace those that you know. This

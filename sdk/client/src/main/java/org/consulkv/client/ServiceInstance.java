@@ -10,7 +10,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/// One instance of a service. To create one, start with [#of].
+/// One instance of a service. To create one, start with [#of]. No method contacts an agent.
+///
+/// ```java
+/// ServiceInstance instance = ServiceInstance.of("web", "10.0.0.7", 8080)
+///     .withTags("v2")
+///     .withLocality("eu", "eu-1a");
+/// System.out.println(instance.uri("http")); // http://10.0.0.7:8080/
+/// ```
 ///
 /// @param name the name of the service
 /// @param id unique among the services of an agent; if agentless, in the datacenter
@@ -37,6 +44,8 @@ public record ServiceInstance(
   static final int MAX_WEIGHT = 65_535;
 
   /// Copies the tags, the metadata and the ports.
+  ///
+  /// @throws IllegalArgumentException if the weight is out of range
   public ServiceInstance {
     if (weight < 1 || weight > MAX_WEIGHT) {
       throw new IllegalArgumentException("the weight must be from 1 to 65535, not " + weight);
@@ -47,7 +56,7 @@ public record ServiceInstance(
   }
 
   /// Returns an instance whose id consists of its name, host and port. If the host is empty, the id
-  /// has the name of this machine.
+  /// has the name of this machine; outside Linux, looking that up can block.
   public static ServiceInstance of(String name, String host, int port) {
     String id = name + "-" + (host.isEmpty() ? machineName() : host) + "-" + port;
     return new ServiceInstance(name, id, host, port, List.of(), Map.of(), Map.of(), "", "", 1);
@@ -94,11 +103,15 @@ public record ServiceInstance(
   }
 
   /// Returns a copy with this weight.
+  ///
+  /// @throws IllegalArgumentException unless it is from 1 to 65535
   public ServiceInstance withWeight(int weight) {
     return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone, weight);
   }
 
   /// Returns an address such as `http://10.0.0.1:8080/`.
+  ///
+  /// @throws IllegalArgumentException if the scheme or the host cannot be part of a URI
   public URI uri(String scheme) {
     return URI.create(
         scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/");

@@ -1,6 +1,8 @@
 package org.consulkv.client;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
 ///
@@ -25,6 +28,10 @@ import java.util.concurrent.TimeUnit;
 /// heartbeats and its deregistration say that it is agentless, so that they also work on an agent
 /// without the setting. A definition says so only if the application asked for it, because that
 /// raises the state version.
+///
+/// Each request names this registration by the time of its start. If a later process has the ID,
+/// the agent refuses the request with status 409, and the task ends for good. Agents of release 2.0
+/// and of Consul ignore the header.
 ///
 /// A presence request is also a heartbeat. Because it follows a call of the health check on the
 /// same thread, it cannot keep an instance passing whose health check hangs.
@@ -40,6 +47,16 @@ final class ServiceRegistration implements Registration {
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration MIN_AGENTLESS_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final String REGISTRANT = "X-Consul-Registrant";
+  private static final int REPLACED = 409;
+  private static final AtomicLong LAST_REGISTRANT = new AtomicLong();
+
+  /// Microseconds since 1970; unique in this process.
+  private final long registrant =
+      LAST_REGISTRANT.accumulateAndGet(
+          ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
+          (last, now) -> Math.max(last + 1, now));
 
   private final Transport agents;
   private final Background background;
@@ -61,6 +78,11 @@ final class ServiceRegistration implements Registration {
   private long heartbeatNanos;
   private long failingSinceNanos;
   private boolean skipsHeartbeat;
+
+  /// Whether this is the first attempt, which replaces any other process.
+  private boolean takesOver = true;
+
+  private volatile boolean replaced;
   private volatile boolean registered;
   private volatile boolean wasHealthy;
   private volatile String definitionToken = "";
@@ -76,7 +98,8 @@ final class ServiceRegistration implements Registration {
       ServiceInstance instance,
       Options options,
       boolean requiresAgentless) {
-    this.agents = transport.independent();
+    this.agents =
+        transport.independent().withHeaders(Map.of(REGISTRANT, Long.toString(registrant)));
     this.requiresAgentless = requiresAgentless;
     this.background = background;
     this.instance = instance;
@@ -97,6 +120,7 @@ final class ServiceRegistration implements Registration {
       }
       background.report(e.explained("registering " + instance.id() + " in the background"));
     }
+    takesOver = false;
     task.start();
   }
 
@@ -108,6 +132,11 @@ final class ServiceRegistration implements Registration {
   @Override
   public boolean isRegistered() {
     return registered;
+  }
+
+  @Override
+  public boolean isReplaced() {
+    return replaced;
   }
 
   @Override
@@ -160,9 +189,26 @@ final class ServiceRegistration implements Registration {
       task.failed(e);
       return;
     }
-    if (task.isRunning()) {
-      report(healthy);
+    try {
+      if (task.isRunning()) {
+        report(healthy);
+      }
+    } catch (ConsulException e) {
+      if (e.status() != REPLACED) {
+        throw e;
+      }
+      giveUp(e);
     }
+  }
+
+  /// Leaves the ID to a later process, and removes the copies that other agents may have.
+  private void giveUp(ConsulException refusal) {
+    task.finish();
+    agentless = false;
+    deregister(LEAVE_TIMEOUT);
+    holders.clear();
+    replaced = true;
+    background.report(refusal.explained("no longer registering " + instance.id()));
   }
 
   private void report(boolean healthy) {
@@ -251,10 +297,12 @@ final class ServiceRegistration implements Registration {
   private void define(Transport agent, String status) {
     String token = agents.credentials().token();
     byte[] definition = Json.write(definition(status));
+    Transport named =
+        takesOver ? agent.withHeaders(Map.of(REGISTRANT, registrant + "; takeover")) : agent;
     if (requiresAgentless) {
-      defineAgentless(agent, definition);
+      defineAgentless(named, definition);
     } else {
-      defineBySetting(agent, definition);
+      defineBySetting(named, definition);
     }
     definitionToken = token;
     presence.forgetLackOfSupport();
@@ -347,7 +395,7 @@ final class ServiceRegistration implements Registration {
   private Transport.Response remove(Transport agent, String query) {
     Transport.Response response =
         agent.put("/v1/agent/service/deregister/" + id + query, Transport.NO_BODY);
-    if (response.status() != 404) {
+    if (response.status() != 404 && response.status() != REPLACED) {
       response.requireOk();
     }
     return response;

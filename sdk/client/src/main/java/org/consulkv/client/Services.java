@@ -1,5 +1,6 @@
 package org.consulkv.client;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,19 @@ import java.util.stream.Stream;
 
 /// Registers and discovers services.
 ///
+/// ```java
+/// Services services = consul.services();
+/// try (Registration registration = services.register(ServiceInstance.of("web", "", 8080));
+///     Watch databases = services.watch("db", instances -> System.out.println(instances))) {
+///   for (ServiceInstance cache : services.healthy("cache", "primary")) {
+///     System.out.println(cache.host() + ":" + cache.port());
+///   }
+/// }
+/// ```
+///
+/// To call a service, use a [LoadBalancer]. Methods that contact an agent throw an
+/// [IllegalStateException] if the client is closed. Tags are compared without case.
+///
 /// Threading: thread-safe.
 public final class Services {
   private final Reads reads;
@@ -17,33 +31,44 @@ public final class Services {
     this.reads = reads;
   }
 
-  /// Returns a copy whose reads, watches and balancers have this consistency.
+  /// Returns a copy whose reads, watches and balancers have this consistency. Does not block.
   public Services withConsistency(Consistency consistency) {
     return new Services(reads.with(consistency));
   }
 
-  /// Registers an instance that is healthy while this process runs, with
-  /// [Registration.Options#DEFAULT].
+  /// Registers an instance that is healthy while this process runs. It blocks, and behaves in an
+  /// outage, as [#register(ServiceInstance, Registration.Options)] with the default options.
+  ///
+  /// @throws ConsulException if the agent refuses the instance or the token
+  /// @throws IllegalArgumentException if the ID is empty
   public Registration register(ServiceInstance instance) {
     return register(instance, Registration.Options.DEFAULT);
   }
 
   /// Registers an instance until you close the result. If the agent loses the instance, it is
   /// registered again; if the agent fails, an instance with a host moves to the next one. The agent
-  /// removes an instance that was critical for ten minutes.
+  /// removes an instance that was critical for ten minutes. If another process has the ID, this one
+  /// [replaces][Registration#isReplaced] it.
   ///
-  /// If no agent is available, this reports that to the client's error handler, returns, and keeps
-  /// trying in the background; see [Registration#isRegistered].
+  /// Blocks for one call of the health check and the first requests. In an outage, it reports the
+  /// failure to the client's error handler, returns, and keeps trying in the background; see
+  /// [Registration#isRegistered].
   ///
   /// If the agent has the setting `agentless`, the instance is registered as with
   /// [#registerAgentless].
   ///
   /// @throws ConsulException if the agent refuses the instance or the token
+  /// @throws IllegalArgumentException if the ID is empty
   public Registration register(ServiceInstance instance, Registration.Options options) {
     return start(instance, options, false);
   }
 
-  /// Registers an agentless instance with [Registration.Options#DEFAULT].
+  /// Registers an agentless instance. It blocks, and behaves in an outage, as
+  /// [#registerAgentless(ServiceInstance, Registration.Options)] with the default options.
+  ///
+  /// @throws ConsulException if the agent refuses the instance or the token; of the kind
+  ///   `UNSUPPORTED` if no agent has the feature
+  /// @throws IllegalArgumentException if the ID is empty
   public Registration registerAgentless(ServiceInstance instance) {
     return registerAgentless(instance, Registration.Options.DEFAULT);
   }
@@ -52,7 +77,12 @@ public final class Services {
   /// cluster and not to an agent. Any agent takes its heartbeats, so the client's address may be a
   /// load balancer. Its id must be unique in the datacenter. It needs consul-kv 2.1.
   ///
-  /// @throws ConsulException also with the kind `UNSUPPORTED`, if no agent supports it
+  /// Blocks for the first requests. In an outage, which includes the lack of a leader, it returns
+  /// and keeps trying in the background.
+  ///
+  /// @throws ConsulException if the agent refuses the instance or the token; of the kind
+  ///   `UNSUPPORTED` if no agent has the feature
+  /// @throws IllegalArgumentException if the ID is empty
   public Registration registerAgentless(ServiceInstance instance, Registration.Options options) {
     return start(instance, options, true);
   }
@@ -66,13 +96,24 @@ public final class Services {
     return registration;
   }
 
-  /// Returns the instances that pass all their checks and have all these tags.
+  /// Returns the instances that pass all their checks and have all these tags. Blocks for one
+  /// request. In an outage it fails, unless the consistency is [Consistency#STALE] and an agent can
+  /// answer.
+  ///
+  /// @throws ConsulException if the request fails
+  /// @throws IllegalArgumentException if the name of the service is empty
   public List<ServiceInstance> healthy(String service, String... tags) {
     return reads.get(target(service, tags)).list(Services::instance);
   }
 
   /// Reports the healthy instances with all these tags before it returns, and then each change from
-  /// another thread.
+  /// another thread. It reports an empty list at once; to send calls, use [#watchCandidates].
+  ///
+  /// Blocks for the first read. In an outage, it starts with stale data if it can, the last list
+  /// remains valid, and the watch [is stale][Watch#isStale].
+  ///
+  /// @throws ConsulException if the first read fails, and no state directory has the instances
+  /// @throws IllegalArgumentException if the name of the service is empty
   public Watch watch(
       String service, Consumer<? super List<ServiceInstance>> listener, String... tags) {
     return reads.watch(target(service, tags), Services::instances, listener);
@@ -81,6 +122,12 @@ public final class Services {
   /// Reports the healthy instances with all these tags before it returns, and then those that are
   /// added, changed or removed, from another thread and also across reconnections. Unlike with
   /// [#watch], the other instances are not sent again. It needs consul-kv 1.1.
+  ///
+  /// Blocks for the first report. In an outage, the stream [is stale][Watch#isStale], and reports
+  /// the missed changes afterwards.
+  ///
+  /// @throws ConsulException if the first read fails; of the kind `UNSUPPORTED` with Consul
+  /// @throws IllegalArgumentException if the name of the service is empty
   public Watch stream(String service, Consumer<? super ServiceChanges> listener, String... tags) {
     return ChangeStream.ofInstances(reads, target(service, tags)).start(listener);
   }
@@ -95,15 +142,63 @@ public final class Services {
         "/v1/catalog/services", json -> json.names().stream().sorted().toList(), listener);
   }
 
-  /// Returns a load balancer for the healthy instances with all these tags.
+  /// Like [#watchCandidates(String, Duration, Consumer, String...)], with a grace period of 30
+  /// seconds. Blocks for at most one read.
+  ///
+  /// @throws ConsulException if the first read fails, and no state directory has the instances
+  /// @throws IllegalArgumentException if the name of the service is empty
+  public Watch watchCandidates(
+      String service, Consumer<? super List<ServiceInstance>> listener, String... tags) {
+    return watchCandidates(
+        service, LoadBalancer.Options.DEFAULT.emptyGracePeriod(), listener, tags);
+  }
+
+  /// Reports the instances that should get calls, for the load balancer of a framework. These are
+  /// the healthy ones with all the tags, as with [#watch]. But if none remains, the former ones
+  /// stand in for them for the grace period, as in a [LoadBalancer], and the watch [is
+  /// stale][Watch#isStale].
+  ///
+  /// It shares its watch with the balancers of the service, and blocks for the first read if that
+  /// is not running. In an outage, the last list remains valid.
+  ///
+  /// @param emptyGracePeriod zero to report an empty list at once
+  /// @throws ConsulException if the first read fails, and no state directory has the instances
+  /// @throws IllegalArgumentException if the name is empty, or the grace period is negative
+  public Watch watchCandidates(
+      String service,
+      Duration emptyGracePeriod,
+      Consumer<? super List<ServiceInstance>> listener,
+      String... tags) {
+    Transport.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
+    return new CandidateWatch(
+        source(service).lease(List.of(tags), Duration.ZERO),
+        reads.background(),
+        emptyGracePeriod,
+        listener);
+  }
+
+  /// Returns a load balancer for the healthy instances with all these tags. It blocks, and behaves
+  /// in an outage, as [#balancer(String, LoadBalancer.Options, String...)] with the default
+  /// options.
+  ///
+  /// @throws ConsulException if the first read fails, and no state directory has the instances
+  /// @throws IllegalArgumentException if the name of the service is empty
   public LoadBalancer balancer(String service, String... tags) {
     return balancer(service, LoadBalancer.Options.DEFAULT, tags);
   }
 
-  /// Like [#balancer(String, String...)], with other options.
+  /// Returns a load balancer for the healthy instances with all these tags. Blocks for the first
+  /// read, unless the client already watches the service for another balancer. In an outage, it
+  /// starts with stale data if it can.
+  ///
+  /// @throws ConsulException if the first read fails, and no state directory has the instances
+  /// @throws IllegalArgumentException if the name of the service is empty
   public LoadBalancer balancer(String service, LoadBalancer.Options options, String... tags) {
-    return new LoadBalancer(
-        service, new QueryWatch<>(reads, target(service, tags), Services::instances), options);
+    return new LoadBalancer(source(service), List.of(tags), options);
+  }
+
+  private Watches.Source source(String service) {
+    return new Watches.Source(reads, service, target(service), Services::instances);
   }
 
   private static String target(String service, String... tags) {

@@ -56,6 +56,9 @@ final class Transport implements AutoCloseable {
   /// The datacenter, namespace and partition, as parameters of a query.
   private final Map<String, String> scope;
 
+  /// Sent with each request.
+  private final Map<String, String> headers;
+
   private final Duration timeout;
   private final HttpClients http;
   private final HostNames hosts;
@@ -87,6 +90,7 @@ final class Transport implements AutoCloseable {
     this.extension = "";
     this.credentials = credentials;
     this.scope = scope;
+    this.headers = Map.of();
     this.timeout = timeout;
     this.hosts = hosts;
     this.http = http;
@@ -94,6 +98,16 @@ final class Transport implements AutoCloseable {
   }
 
   private Transport(Transport base, Failover failover, String extension, Duration timeout) {
+    this(base, failover, extension, timeout, base.headers);
+  }
+
+  private Transport(
+      Transport base,
+      Failover failover,
+      String extension,
+      Duration timeout,
+      Map<String, String> headers) {
+    this.headers = headers;
     this.failover = failover;
     this.extension = extension;
     this.credentials = base.credentials;
@@ -229,6 +243,11 @@ final class Transport implements AutoCloseable {
   /// Returns a variant that sends requests only to agents of consul-kv.
   Transport requiring(String feature) {
     return new Transport(this, failover, feature, timeout);
+  }
+
+  /// Returns a variant whose requests have these headers.
+  Transport withHeaders(Map<String, String> others) {
+    return new Transport(this, failover, extension, timeout, others);
   }
 
   /// Returns a variant without failover, for requests that would mean something else to another
@@ -384,7 +403,9 @@ final class Transport implements AutoCloseable {
       }
     }
     URI uri = hosts.resolve(URI.create(address + scoped), Collections.min(List.of(limit, timeout)));
-    return credentials.addTo(HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1));
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1);
+    headers.forEach(request::header);
+    return credentials.addTo(request);
   }
 
   /// Sends a request without a timeout. The caller must cancel it.

@@ -34,9 +34,13 @@ class JavadocTest {
           "KvBinding",
           "KvHistory",
           "KvOperation",
+          "LoadBalancer",
           "Locks",
           "PassingKeys",
+          "Registration",
           "ServiceIdentity",
+          "ServiceInstance",
+          "Services",
           "Watch");
 
   @Test

@@ -13,6 +13,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.kv.Binding.OwnCheck;
 
 /// Converts valid definitions of services and checks into agentless registrations. It refuses what
@@ -25,7 +26,10 @@ public final class AgentlessDefinitions {
   /// @param defaultAddress for an instance without one
   /// @throws ApiException if it cannot be agentless
   public static AgentlessRegistration of(
-      ServiceDefinition definition, String defaultAddress, boolean replacesChecks) {
+      ServiceDefinition definition,
+      String defaultAddress,
+      boolean replacesChecks,
+      Registrant registrant) {
     if (definition.sidecar().isPresent()) {
       throw invalid("a SidecarService needs an agent to assign its port" + NEEDS_AGENT);
     }
@@ -38,7 +42,8 @@ public final class AgentlessDefinitions {
                 .node(AgentlessNode.NAME)
                 .build()),
         definition.checks().stream().map(AgentlessDefinitions::stored).toList(),
-        replacesChecks);
+        replacesChecks,
+        registrant);
   }
 
   /// @throws ApiException if it cannot be agentless
@@ -48,7 +53,8 @@ public final class AgentlessDefinitions {
           "a check needs a ServiceID, because a node check would affect all agentless instances."
               + " For a check of this agent's node, add ?agentless=false");
     }
-    return new AgentlessRegistration(Optional.empty(), List.of(stored(check)), false);
+    return new AgentlessRegistration(
+        Optional.empty(), List.of(stored(check)), false, Registrant.UNKNOWN);
   }
 
   private static AgentlessCheck.Definition stored(CheckDefinition check) {

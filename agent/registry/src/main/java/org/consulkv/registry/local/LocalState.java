@@ -148,7 +148,7 @@ public final class LocalState implements CheckListener {
   }
 
   /// Adds a service or replaces its definition, and adds the given checks. Existing checks keep
-  /// their status.
+  /// their status, unless another process has taken the service over.
   ///
   /// @param replacesChecks whether to remove the service's other checks
   /// @return the ids of the removed checks
@@ -172,7 +172,8 @@ public final class LocalState implements CheckListener {
           unsynced.markOutdated(new OfService(service.id()), old.service().name());
         }
       }
-      newChecks.forEach(this::add);
+      boolean restarts = old != null && service.holder().succeeds(old.holder());
+      newChecks.forEach(check -> add(check, restarts));
     }
     changes.services(Set.of(service.id()));
     changes.checksOf(service.id());
@@ -195,7 +196,9 @@ public final class LocalState implements CheckListener {
       if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
         return false;
       }
-      add(check.named(ownerOf(check))); // a saved check may have a former name of its service
+      add(
+          check.named(ownerOf(check)),
+          false); // a saved check may have a former name of its service
     }
     changes.checksOf(check.serviceId());
     changes.unsynced();
@@ -208,9 +211,13 @@ public final class LocalState implements CheckListener {
     return service == null ? check.check().serviceName() : service.service().name();
   }
 
-  private void add(LocalCheck given) {
+  private void add(LocalCheck given, boolean restarts) {
     LocalCheck old = checks.get(given.id());
-    LocalCheck check = old == null ? given : given.with(old.check().status(), old.check().output());
+    LocalCheck check =
+        old == null || restarts ? given : given.with(old.check().status(), old.check().output());
+    if (restarts) {
+      withResult.remove(check.id());
+    }
     checks.put(check.id(), check);
     if (old != null && !FoldedName.same(old.serviceId(), check.serviceId())) {
       heartbeatTokens.remove(check.id());

@@ -32,11 +32,14 @@ import org.consulkv.registry.local.SavedJson.Heartbeat;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.MeshValidator;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
+import org.consulkv.server.discovery.conflict.InstanceHolders;
 import org.consulkv.server.discovery.conflict.Replacement;
 import org.consulkv.server.discovery.conflict.Replacements;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.InstanceHolder;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,8 +100,13 @@ public final class Registrations {
   /// @param replacesChecks whether to remove the service's checks that are not defined here
   /// @throws ApiException if this agent does not allow such checks, or has no free port for the
   ///   sidecar
+  public void register(ServiceDefinition definition, Origin origin, boolean replacesChecks) {
+    register(definition, origin, replacesChecks, Registrant.UNKNOWN);
+  }
+
+  /// @throws ApiException also if a later process [holds][InstanceHolder] the service
   public synchronized void register(
-      ServiceDefinition definition, Origin origin, boolean replacesChecks) {
+      ServiceDefinition definition, Origin origin, boolean replacesChecks, Registrant registrant) {
     Optional<ServiceDefinition> sidecar =
         definition.sidecar().map(it -> it.toDefinition(definition, port(definition.service(), it)));
     definition.checks().forEach(check -> requireAllowed(check, origin));
@@ -106,8 +114,8 @@ public final class Registrations {
     if (origin == Origin.REMOTE) {
       budget.admit(Stream.concat(Stream.of(definition), sidecar.stream()).toList());
     }
-    put(definition, origin, replacesChecks, false);
-    sidecar.ifPresent(it -> put(it, origin, replacesChecks, true));
+    put(definition, origin, replacesChecks, false, registrant);
+    sidecar.ifPresent(it -> put(it, origin, replacesChecks, true, Registrant.UNKNOWN));
   }
 
   /// The port of a sidecar. An existing sidecar keeps its port, so that registering it again
@@ -141,10 +149,24 @@ public final class Registrations {
   }
 
   private void put(
-      ServiceDefinition definition, Origin origin, boolean replacesChecks, boolean isSidecar) {
+      ServiceDefinition definition,
+      Origin origin,
+      boolean replacesChecks,
+      boolean isSidecar,
+      Registrant registrant) {
     Service registered = definition.service().toBuilder().node(state.node().name()).build();
+    Optional<LocalService> before = state.service(registered.id());
+    InstanceHolder former = before.map(LocalService::holder).orElse(InstanceHolder.NONE);
+    InstanceHolder holder =
+        former
+            .after(
+                registrant,
+                before.filter(it -> InstanceHolder.moves(it.service(), registered)).isPresent())
+            .orElseThrow(() -> InstanceHolders.replaced(registered.id()));
     LocalService service =
-        new LocalService(registered, definition.token(), origin, isSidecar).withDefaults(defaults);
+        new LocalService(registered, definition.token(), origin, isSidecar)
+            .heldBy(holder)
+            .withDefaults(defaults);
     if (MeshValidator.isProxyOrGateway(registered)) {
       onProxy.run();
     }
@@ -154,7 +176,17 @@ public final class Registrations {
       checks.add(
           withSavedState(check.token().isEmpty() ? defined.withToken(service.token()) : defined));
     }
-    state.service(service.id()).ifPresent(old -> replaceToken(old, service.token()));
+    before.ifPresent(old -> replaceToken(old, service.token()));
+    if (files != null && heartbeats != null && before.isPresent() && holder.succeeds(former)) {
+      for (LocalCheck check : checks) {
+        heartbeats.forget(check.id());
+        files.removeHeartbeat(check.id());
+      }
+    }
+    boolean dropsChecks = !replacesChecks && holder.dropsChecksOf(former);
+    if (dropsChecks) {
+      state.check(Check.SERVICE_MAINTENANCE + service.id()).ifPresent(checks::add);
+    }
     if (files != null) {
       if (origin == Origin.REMOTE) {
         // In this order, a full disk or a crash never leaves a service without its checks.
@@ -167,7 +199,7 @@ public final class Registrations {
     List<LocalCheck> toRun = checks.stream().filter(this::isNew).toList();
     Optional<Replacement> replacement =
         origin == Origin.REMOTE ? replacementBy(registered) : Optional.empty();
-    state.put(service, checks, replacesChecks).forEach(this::stop);
+    state.put(service, checks, replacesChecks || dropsChecks).forEach(this::stop);
     toRun.forEach(this::run);
     replacement.ifPresent(replacements::add);
   }
@@ -408,6 +440,33 @@ public final class Registrations {
     }
     saveHeartbeat(checkId, status);
     return true;
+  }
+
+  /// As [#heartbeat(String, CheckStatus, String)], for a process that must hold the service.
+  ///
+  /// @throws ApiException if it does not, or if the check is being replaced
+  public boolean heartbeat(String checkId, CheckStatus status, String output, long registrant) {
+    // Read before the holder, so that the result cannot count for a successor.
+    CheckDefinition check = state.check(checkId).map(LocalCheck::definition).orElse(null);
+    if (registrant == 0 || check == null || !check.ttl().isPositive()) {
+      return heartbeat(checkId, status, output);
+    }
+    requireHolder(check.serviceId(), registrant);
+    if (!runners.heartbeat(check, status, output)) {
+      throw new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered or replaced");
+    }
+    saveHeartbeat(checkId, status);
+    return true;
+  }
+
+  /// @param registrant 0 for any
+  /// @throws ApiException if another process holds the service
+  public void requireHolder(String serviceId, long registrant) {
+    if (registrant != 0) {
+      state
+          .service(serviceId)
+          .ifPresent(it -> InstanceHolders.require(it.holder(), registrant, serviceId));
+    }
   }
 
   /// Reports a [lost presence][PresenceOutput], unless the check was removed or registered again.

@@ -23,6 +23,7 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.SyntaxFields;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.InstanceHolder;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,8 @@ final class SavedJson {
   /// @param expires when it becomes invalid, in seconds since 1970
   record Heartbeat(String checkId, CheckStatus status, String output, long expires) {}
 
-  private record ServiceFile(String token, Service service, boolean isSidecar) {}
+  private record ServiceFile(
+      String token, Service service, boolean isSidecar, long registrant, long rank) {}
 
   private record CheckFile(Check check, @Nullable CheckDefinition definition, String token) {}
 
@@ -42,7 +44,9 @@ final class SavedJson {
           .field("Token")
           .field("Service", CatalogJson.STORED_SERVICE.without("CreateIndex", "ModifyIndex"))
           .computed("Source", TEXT, _ -> "remote")
-          .field("LocallyRegisteredAsSidecar", "isSidecar", OMIT_EMPTY);
+          .field("LocallyRegisteredAsSidecar", "isSidecar", OMIT_EMPTY)
+          .field("Registrant", "registrant", OMIT_EMPTY)
+          .field("RegistrantRank", "rank", OMIT_EMPTY);
 
   /// The result of a check is not saved with it.
   private static final JsonMapping<CheckFile> CHECK =
@@ -109,7 +113,13 @@ final class SavedJson {
 
   static byte[] service(LocalService saved) {
     Service service = saved.service().withMesh(saved.registered());
-    return SERVICE.bytes(new ServiceFile(saved.token(), service, saved.isSidecar()));
+    return SERVICE.bytes(
+        new ServiceFile(
+            saved.token(),
+            service,
+            saved.isSidecar(),
+            saved.holder().registrant(),
+            saved.holder().rank()));
   }
 
   /// Reads a service; empty if the file contains none.
@@ -118,7 +128,9 @@ final class SavedJson {
     Service service = saved.service().toBuilder().node(node).build();
     return service.id().isEmpty()
         ? Optional.empty()
-        : Optional.of(new LocalService(service, saved.token(), Origin.REMOTE, saved.isSidecar()));
+        : Optional.of(
+            new LocalService(service, saved.token(), Origin.REMOTE, saved.isSidecar())
+                .heldBy(new InstanceHolder(saved.registrant(), saved.rank())));
   }
 
   static byte[] check(LocalCheck saved) {

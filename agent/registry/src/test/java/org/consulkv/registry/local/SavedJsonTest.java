@@ -7,6 +7,7 @@ import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.InstanceHolder;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.testkit.records.RecordVariants;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,9 @@ class SavedJsonTest {
   void savesEveryComponentOfAService() throws SyntaxException {
     for (var variant : RecordVariants.variants(Service.class).entrySet()) {
       Service service = variant.getValue().withIndexes(0, 0);
-      var saved = new LocalService(service, "token", Origin.REMOTE, true);
+      var saved =
+          new LocalService(service, "token", Origin.REMOTE, true)
+              .heldBy(new InstanceHolder(1_798_956_000_000_001L, 1_798_956_000_000_002L));
 
       assertThat(SavedJson.service(SavedJson.service(saved), service.node()))
           .as(variant.getKey())

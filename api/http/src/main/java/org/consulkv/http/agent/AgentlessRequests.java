@@ -63,7 +63,8 @@ public final class AgentlessRequests {
   /// A local service with the same id is replaced, as by any registration with this agent.
   void register(ApiRequest request, ServiceDefinition definition, boolean replacesChecks) {
     AgentlessRegistration registration =
-        AgentlessDefinitions.of(definition, callerAddress(request), replacesChecks);
+        AgentlessDefinitions.of(
+            definition, callerAddress(request), replacesChecks, RegistrantHeader.of(request));
     String id = definition.service().id();
     requireNoLocalConflict(id, definition.checks());
     Supplier<Permission> toReplace =
@@ -129,7 +130,10 @@ public final class AgentlessRequests {
 
   /// Removes an instance if `serviceId` is given, otherwise a check.
   void deregister(ApiRequest request, String serviceId, String checkId) {
-    execute(request, new AgentlessOperations.Deregister(serviceId, checkId), request::ok);
+    execute(
+        request,
+        new AgentlessOperations.Deregister(serviceId, checkId, RegistrantHeader.of(request).id()),
+        request::ok);
   }
 
   void maintain(ApiRequest request, String id, boolean enable, String reason) {
@@ -138,11 +142,12 @@ public final class AgentlessRequests {
 
   void heartbeat(ApiRequest request, String id, CheckStatus status, String output) {
     Beat beat = Beat.of(status.text(), storable(output));
+    long registrant = RegistrantHeader.of(request).id();
     if (Presences.isRequestedBy(request)) {
       request.markAgentless();
-      presences.open(request, new CheckTarget(id), "", beat);
+      presences.open(request, new CheckTarget(id, registrant), "", beat);
     } else {
-      execute(request, new AgentlessOperations.Heartbeat(id, "", beat), request::ok);
+      execute(request, new AgentlessOperations.Heartbeat(id, "", beat, registrant), request::ok);
     }
   }
 
@@ -157,7 +162,7 @@ public final class AgentlessRequests {
         : Quoting.head(output, Math.min(settings.outputMaxSize(), MAX_OUTPUT_BYTES));
   }
 
-  private record CheckTarget(String checkId) implements LeaderPresences.Target {
+  private record CheckTarget(String checkId, long registrant) implements LeaderPresences.Target {
     @Override
     public Read<String> id() {
       return new AgentlessOperations.TtlRegistration(checkId);
@@ -165,7 +170,7 @@ public final class AgentlessRequests {
 
     @Override
     public Action<Void> heartbeat(String registration, Beat beat) {
-      return new AgentlessOperations.Heartbeat(checkId, registration, beat);
+      return new AgentlessOperations.Heartbeat(checkId, registration, beat, registrant);
     }
 
     @Override

@@ -95,7 +95,8 @@ public final class CheckRoutes {
                     request -> report(request, CheckStatus.PASSING))
                 .describe("passCheck", "Set a TTL check to passing")
                 .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
-                .documentsHeader("X-Consul-Warning"),
+                .documentsHeader("X-Consul-Warning")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/check/warn/{id}")
                 .on(
@@ -104,7 +105,8 @@ public final class CheckRoutes {
                     request -> report(request, CheckStatus.WARNING))
                 .describe("warnCheck", "Set a TTL check to warning")
                 .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
-                .documentsHeader("X-Consul-Warning"),
+                .documentsHeader("X-Consul-Warning")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/check/fail/{id}")
                 .on(
@@ -113,13 +115,15 @@ public final class CheckRoutes {
                     request -> report(request, CheckStatus.CRITICAL))
                 .describe("failCheck", "Set a TTL check to critical")
                 .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
-                .documentsHeader("X-Consul-Warning"),
+                .documentsHeader("X-Consul-Warning")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/check/update/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
                 .describe("updateCheck", "Set the status and output of a TTL check")
                 .takes(Parameter.PRESENCE, Parameter.WAIT)
                 .documentsHeader("X-Consul-Warning")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.CHECK_UPDATE))
         .forEach(route -> RegistryChoice.declare(route.with(Route.Trait.REFUSES_NAMESPACES)));
   }
@@ -283,8 +287,10 @@ public final class CheckRoutes {
   private CompletableFuture<?> heartbeat(
       ApiRequest request, String id, CheckStatus status, String output) {
     Check before = authorize(request, id);
+    long registrant = RegistrantHeader.of(request).id();
+    registrations.requireHolder(before.serviceId(), registrant); // before its token is kept
     boolean hasNewToken = state.heartbeatAuthorized(before, request.token());
-    if (!registrations.heartbeat(id, status, output)) {
+    if (!registrations.heartbeat(id, status, output, registrant)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }

@@ -30,6 +30,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.filter.Filter;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
 
 /// The services of the local agent or [agentless ones][RegistryChoice], and maintenance mode:
@@ -82,11 +83,13 @@ public final class ServiceRoutes {
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.service(this::register))
                 .describe("registerService", "Register a service")
                 .takes(Parameter.REPLACE_EXISTING_CHECKS)
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.SERVICE_DEFINITION),
             routes
                 .at("/v1/agent/service/deregister/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
-                .describe("deregisterService", "Remove a service from the agent"),
+                .describe("deregisterService", "Remove a service from the agent")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/service/maintenance/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService)
@@ -192,6 +195,7 @@ public final class ServiceRoutes {
   }
 
   private void registerLocally(ApiRequest request, ServiceDefinition definition, boolean replaces) {
+    Registrant registrant = RegistrantHeader.of(request);
     List<ServiceDefinition> all =
         Stream.concat(
                 Stream.of(definition),
@@ -206,7 +210,7 @@ public final class ServiceRoutes {
             changes.apply(
                 request,
                 () -> permissions.toRegister(definition),
-                () -> registrations.register(definition, Origin.REMOTE, replaces)));
+                () -> registrations.register(definition, Origin.REMOTE, replaces, registrant)));
   }
 
   private void deregister(ApiRequest request) {
@@ -214,6 +218,7 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
+    long registrant = RegistrantHeader.of(request).id();
     choose(
         request,
         id,
@@ -221,7 +226,10 @@ public final class ServiceRoutes {
             changes.apply(
                 request,
                 () -> toDeregister(id),
-                () -> registrations.deregisterService(id, request.token())),
+                () -> {
+                  registrations.requireHolder(id, registrant);
+                  registrations.deregisterService(id, request.token());
+                }),
         () -> agentless.deregister(request, id, ""));
   }
 

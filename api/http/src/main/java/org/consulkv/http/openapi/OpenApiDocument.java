@@ -93,6 +93,10 @@ final class OpenApiDocument {
     ObjectNode success = responses.putObject("200").put("description", "Success.");
     declared.responses().forEach(body -> addContent(success, body));
     addHeader(success, Response.REQUEST_ID);
+    for (Route.RequestHeader header : declared.requestHeaders()) {
+      addParameter(list, header.name(), "header", ApiType.STRING)
+          .put("description", header.description());
+    }
     declared.headers().forEach(name -> addHeader(success, name));
     declared
         .statuses()

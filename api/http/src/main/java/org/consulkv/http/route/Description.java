@@ -24,6 +24,7 @@ public record Description(
     List<Schema> bodies,
     List<Integer> statuses,
     List<String> headers,
+    List<Route.RequestHeader> requestHeaders,
     List<String> permissions) {
   Description(String method, String path, String id, String summary, List<Schema> responses) {
     this(
@@ -32,6 +33,7 @@ public record Description(
         id,
         summary,
         responses,
+        new ArrayList<>(),
         new ArrayList<>(),
         new ArrayList<>(),
         new ArrayList<>(),

@@ -162,6 +162,15 @@ public final class Route {
     return this;
   }
 
+  /// An optional header of a request.
+  public record RequestHeader(String name, String description) {}
+
+  /// Documents a header that the endpoint reads.
+  public Route documentsRequestHeader(RequestHeader header) {
+    descriptions.getLast().requestHeaders().add(header);
+    return this;
+  }
+
   /// Documents a header of the response.
   public Route documentsHeader(String name) {
     descriptions.getLast().headers().add(name);

@@ -7,6 +7,7 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.InstanceHolder;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
@@ -18,8 +19,14 @@ import org.consulkv.state.radix.WatchSet;
 /// @param registeredIndex distinguishes it from earlier registrations with the same id
 /// @param reported false until it has a result
 /// @param presence the id of its latest presence request; empty if there is none
+/// @param holder the same for all checks of an instance
 public record AgentlessCheck(
-    Definition definition, long registeredIndex, boolean reported, String presence, long index) {
+    Definition definition,
+    long registeredIndex,
+    boolean reported,
+    String presence,
+    InstanceHolder holder,
+    long index) {
   /// Starts each [#registration]. No id of a key's own check does.
   public static final String REGISTRATION_PREFIX = "agentless:";
 
@@ -112,6 +119,18 @@ public record AgentlessCheck(
   public static Optional<AgentlessCheck> find(StateView view, String registration) {
     return view.first(ID, idOf(registration), WatchSet.NONE)
         .filter(row -> row.registration().equals(registration));
+  }
+
+  /// Returns the holder of an instance. One without checks has none.
+  public static InstanceHolder holderOf(StateView view, String serviceId) {
+    return view
+        .all(CatalogTables.CHECK_NODE_SERVICE, AgentlessNode.scoped(serviceId), WatchSet.NONE)
+        .toList()
+        .stream()
+        .flatMap(check -> view.first(ID, check.id(), WatchSet.NONE).stream())
+        .map(AgentlessCheck::holder)
+        .findFirst()
+        .orElse(InstanceHolder.NONE);
   }
 
   /// Its row in the catalog.

@@ -5,10 +5,11 @@ import java.util.Optional;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
-/// A change to the instances of the virtual node. `CatalogCommand.Deregister` removes one.
+/// A change to the instances of the virtual node. `CatalogCommand.Deregister` can remove one too.
 public sealed interface AgentlessCommand extends Command {
   @Override
   default int requiredVersion() {
@@ -19,18 +20,20 @@ public sealed interface AgentlessCommand extends Command {
   /// If one of them is refused, nothing changes.
   ///
   /// A check keeps its status if its definition, and the address and port of its instance, stay the
-  /// same.
+  /// same, and no other process has taken the instance over.
   ///
   /// @param replacesChecks whether to remove the other checks of the instance, except that of its
   ///   maintenance mode
   /// @param probeLimitBytes the outcome is [AgentlessOutcome.TooManyProbes] if the command would
   ///   raise [AgentlessNode#probeBytes] above this
+  /// @param registrant the outcome is [AgentlessOutcome.Replaced] if a later one holds the instance
   record Register(
       String datacenter,
       Optional<Service> service,
       List<AgentlessCheck.Definition> checks,
       boolean replacesChecks,
-      long probeLimitBytes)
+      long probeLimitBytes,
+      Registrant registrant)
       implements AgentlessCommand {
     /// The most checks of one instance.
     public static final int MAX_CHECKS = 64;
@@ -46,9 +49,13 @@ public sealed interface AgentlessCommand extends Command {
 
     /// Only creates the virtual node.
     public static Register ofNode(String datacenter) {
-      return new Register(datacenter, Optional.empty(), List.of(), false, 0);
+      return new Register(datacenter, Optional.empty(), List.of(), false, 0, Registrant.UNKNOWN);
     }
   }
+
+  /// Removes an instance, unless another service or process has its ID by now.
+  record Deregister(String serviceId, String serviceName, long registrant)
+      implements AgentlessCommand {}
 
   /// Stores results, each for an [AgentlessCheck#registration] that still exists.
   ///

@@ -14,6 +14,9 @@ public sealed interface AgentlessOutcome extends Outcome {
   /// Nothing was changed, because the leader has no memory for the probes.
   record TooManyProbes() implements AgentlessOutcome {}
 
+  /// Nothing was changed, because a later process holds the instance.
+  record Replaced(String serviceId) implements AgentlessOutcome {}
+
   /// The ids of the instances that were removed.
   record Removed(List<String> serviceIds) implements AgentlessOutcome {
     public Removed {

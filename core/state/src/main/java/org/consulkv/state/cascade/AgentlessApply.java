@@ -13,8 +13,10 @@ import org.consulkv.state.agentless.AgentlessCommand.Register;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.AgentlessOutcome;
 import org.consulkv.state.agentless.CheckFailure;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.InstanceHolder;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
@@ -27,6 +29,7 @@ public final class AgentlessApply {
   public static Outcome apply(Transaction txn, AgentlessCommand command) {
     return switch (command) {
       case Register register -> register(txn, register);
+      case AgentlessCommand.Deregister deregister -> deregister(txn, deregister);
       case AgentlessCommand.Report report -> {
         report.results().forEach(result -> store(txn, result, report.presence()));
         yield AgentlessOutcome.DONE;
@@ -36,13 +39,31 @@ public final class AgentlessApply {
   }
 
   private static Outcome register(Transaction txn, Register register) {
+    String id =
+        register
+            .service()
+            .map(Service::id)
+            .or(() -> register.checks().stream().map(Definition::serviceId).findFirst())
+            .orElse("");
+    boolean moved =
+        txn.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id))
+            .flatMap(old -> register.service().filter(next -> InstanceHolder.moves(old, next)))
+            .isPresent();
+    InstanceHolder former = AgentlessCheck.holderOf(txn, id);
+    InstanceHolder holder = former.after(register.registrant(), moved).orElse(null);
+    if (holder == null) {
+      return new AgentlessOutcome.Replaced(id);
+    }
     Transaction.Savepoint before = txn.savepoint();
     long bytesBefore = probeBytes(txn);
     try {
       createNode(txn, register.datacenter());
-      boolean moved = register.service().isPresent() && putService(txn, register);
+      if (register.service().isPresent()) {
+        putService(
+            txn, register, holder, register.replacesChecks() || holder.dropsChecksOf(former));
+      }
       for (Definition check : register.checks()) {
-        putCheck(txn, check, moved);
+        putCheck(txn, check, holder, moved || holder.succeeds(former));
       }
     } catch (CatalogConflict conflict) {
       txn.rollback(before);
@@ -69,26 +90,37 @@ public final class AgentlessApply {
     txn.put(AgentlessNode.TABLE, new AgentlessNode(0, txn.index()));
   }
 
-  /// Returns whether the instance had another name, address or port before.
-  private static boolean putService(Transaction txn, Register register) throws CatalogConflict {
+  /// @param dropsChecks whether to remove the checks that the command does not define
+  private static void putService(
+      Transaction txn, Register register, InstanceHolder holder, boolean dropsChecks)
+      throws CatalogConflict {
     Service service = register.service().orElseThrow().toBuilder().node(AgentlessNode.NAME).build();
-    Optional<Service> old = txn.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(service.id()));
     ServiceApply.put(txn, service);
     for (Check check : checksOf(txn, service.id())) {
       if (register.checks().stream().anyMatch(it -> FoldedName.same(it.id(), check.id()))) {
         continue;
       }
-      if (register.replacesChecks() && !Check.isMaintenance(check.id())) {
+      if (dropsChecks && !Check.isMaintenance(check.id())) {
         CheckApply.remove(txn, check);
       } else {
         CheckApply.put(txn, check); // copies the new name and tags
+        txn.first(AgentlessCheck.ID, check.id())
+            .filter(row -> !row.holder().equals(holder))
+            .ifPresent(row ->
+                txn.put(
+                    AgentlessCheck.TABLE,
+                    new AgentlessCheck(
+                        row.definition(), txn.index(), row.reported(), "", holder, txn.index())));
       }
     }
-    return old.filter(it ->
-            !FoldedName.same(it.name(), service.name())
-                || !it.address().equals(service.address())
-                || it.port() != service.port())
-        .isPresent();
+  }
+
+  private static Outcome deregister(Transaction txn, AgentlessCommand.Deregister command) {
+    String id = command.serviceId();
+    return AgentlessCheck.holderOf(txn, id).admits(command.registrant())
+        ? CatalogApply.apply(
+            txn, new CatalogCommand.Deregister(AgentlessNode.NAME, id, "", command.serviceName()))
+        : AgentlessOutcome.DONE;
   }
 
   /// A probe that stays the same is not restarted, because a program that repeats its registration
@@ -97,14 +129,15 @@ public final class AgentlessApply {
   ///
   /// The row of a critical check is always written, which ends its [CheckFailure]. A program that
   /// has just restarted would otherwise be removed before its next probe, and never learn of it.
-  private static void putCheck(Transaction txn, Definition definition, boolean moved)
+  private static void putCheck(
+      Transaction txn, Definition definition, InstanceHolder holder, boolean restarts)
       throws CatalogConflict {
     Optional<Check> stored =
         txn.first(CatalogTables.CHECK_ID, AgentlessNode.scoped(definition.id()));
     requireRoom(txn, definition, stored);
     Optional<AgentlessCheck> old = txn.first(AgentlessCheck.ID, definition.id());
     boolean continues =
-        !moved
+        !restarts
             && stored.isPresent()
             && old.filter(it -> it.definition().equals(definition)).isPresent();
     CheckApply.put(txn, continues ? stored.orElseThrow() : definition.initialRow());
@@ -112,7 +145,7 @@ public final class AgentlessApply {
       boolean reported = continues && old.orElseThrow().reported();
       txn.put(
           AgentlessCheck.TABLE,
-          new AgentlessCheck(definition, txn.index(), reported, "", txn.index()));
+          new AgentlessCheck(definition, txn.index(), reported, "", holder, txn.index()));
       addProbeBytes(
           txn, definition.probeBytes() - old.map(it -> it.definition().probeBytes()).orElse(0L));
     } else if (stored.orElseThrow().status().equals(Check.CRITICAL)) {
@@ -120,7 +153,12 @@ public final class AgentlessApply {
       txn.put(
           AgentlessCheck.TABLE,
           new AgentlessCheck(
-              definition, row.registeredIndex(), row.reported(), row.presence(), txn.index()));
+              definition,
+              row.registeredIndex(),
+              row.reported(),
+              row.presence(),
+              holder,
+              txn.index()));
     }
   }
 
@@ -162,7 +200,12 @@ public final class AgentlessApply {
       txn.put(
           AgentlessCheck.TABLE,
           new AgentlessCheck(
-              check.definition(), check.registeredIndex(), true, presence, txn.index()));
+              check.definition(),
+              check.registeredIndex(),
+              true,
+              presence,
+              check.holder(),
+              txn.index()));
     }
   }
 

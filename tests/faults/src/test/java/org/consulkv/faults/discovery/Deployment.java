@@ -148,6 +148,13 @@ final class Deployment implements AutoCloseable {
     return name(agent).equals("remote") ? "dc2" : "dc1";
   }
 
+  /// Returns a Java client that fails over between these agents.
+  ///
+  /// @param datacenter whose catalog it reads
+  JavaClient javaClient(List<Node> through, String datacenter, String token) {
+    return new JavaClient(through, datacenter, token, folder);
+  }
+
   Network network() {
     return network;
   }

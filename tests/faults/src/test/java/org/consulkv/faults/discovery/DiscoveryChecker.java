@@ -107,6 +107,9 @@ public final class DiscoveryChecker implements AutoCloseable {
       if (registration.isAgentless()) {
         addAgentless(registration);
         addAgentless(registration);
+      } else if (registration == Registration.JAVA_CLIENT) {
+        // The servers' setting would make it agentless.
+        deployment.clients().forEach(client -> add(registration, client));
       } else {
         add(registration, PartialFault.any(deployment.clients(), random));
         add(registration, PartialFault.any(deployment.servers(), random));
@@ -144,6 +147,7 @@ public final class DiscoveryChecker implements AutoCloseable {
                 () -> Objects.requireNonNull(tokens.get(lookup)).secret(),
                 () -> deployment.starts(agent),
                 aliased,
+                deployment,
                 violations::add);
         Stream.of(Subject.values())
             .filter(subject -> lookup.isAvailable(subject, agent))

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.client.ServiceInstance;
 import org.consulkv.faults.discovery.Deployment.Token;
 import org.consulkv.faults.discovery.Registration.Evidence;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
+import org.consulkv.testkit.machine.FreePort;
 import org.jspecify.annotations.Nullable;
 
 /// A service ID or a key, with the backends that are registered under it one after the other. It
@@ -71,6 +74,10 @@ final class Instance implements AutoCloseable {
   private State state = State.UNREGISTERED;
   private boolean registrationTokenDeleted;
   private @Nullable Backend backend;
+
+  /// The present backend, if it uses the Java client.
+  private @Nullable JavaProgram program;
+
   private @Nullable Witness witness;
   private volatile Token token;
   private volatile int port;
@@ -126,6 +133,8 @@ final class Instance implements AutoCloseable {
           PROBED_SERVICE,
           HEARTBEAT_SERVICE,
           PRESENCE_SERVICE,
+          JAVA_CLIENT,
+          AGENTLESS_JAVA_CLIENT,
           AGENTLESS_HEARTBEAT,
           AGENTLESS_PRESENCE ->
           service;
@@ -254,48 +263,93 @@ final class Instance implements AutoCloseable {
   }
 
   private void take(Action action) {
+    state = evidence() == Evidence.JAVA_CLIENT ? takeWithJava(action) : takeOverHttp(action);
+    journal.add(this, "%s, port %d is %s".formatted(action, port, state));
+  }
+
+  private State takeWithJava(Action action) {
+    if (program == null) {
+      return startJava();
+    }
+    switch (action) {
+      case HANG, RESUME -> program.setHung(action == Action.HANG);
+      case DRAIN, END_DRAIN -> program.setDraining(action == Action.DRAIN);
+      case KILL -> program.close();
+      case DEREGISTER, RECREATE -> program.deregister();
+      case REPLACE, RECONNECT -> {}
+    }
+    return switch (action) {
+      case REPLACE, RECREATE -> startJava();
+      case RESUME, END_DRAIN, RECONNECT -> State.RUNNING;
+      case HANG -> State.HUNG;
+      case DRAIN -> State.DRAINING;
+      case KILL -> State.DEAD;
+      case DEREGISTER -> State.UNREGISTERED;
+    };
+  }
+
+  /// An agentless program has the addresses of all agents, in place of a balancer.
+  private State startJava() {
+    Node first = destination.get().agent();
+    Stream<Node> others =
+        agent == null
+            ? deployment.agents().stream().filter(Subject.SERVICE::isLocalTo)
+            : Stream.empty();
+    List<Node> agents = Stream.concat(Stream.of(first), others).distinct().toList();
+    JavaProgram former = program;
+    program = new JavaProgram(deployment.javaClient(agents, "", secret()));
+    port = FreePort.next();
+    ports.add(port);
+    program.register(
+        ServiceInstance.of("web", deployment.network().testHostAddress(), port).withId(id),
+        agent == null);
+    if (former != null) {
+      former.overlapWithSuccessor();
+    }
+    return State.RUNNING;
+  }
+
+  private State takeOverHttp(Action action) {
     if (agent == null
         && backend != null
         && (action == Action.REPLACE || action == Action.RECREATE)) {
       backend.stopReconnecting(); // a new request would supersede that of its successor
     }
-    state =
-        switch (action) {
-          case REPLACE -> replace();
-          case RECREATE -> {
-            deregister();
-            yield replace();
-          }
-          case RECONNECT -> {
-            backend().reconnect();
-            yield State.RUNNING;
-          }
-          case HANG -> {
-            backend().setHung(true);
-            yield State.HUNG;
-          }
-          case RESUME -> {
-            backend().setHung(false);
-            yield State.RUNNING;
-          }
-          case KILL -> {
-            witness =
-                backend()
-                    .awaitPresence()
-                    .map(it -> new Witness(it, deployment.starts(it)))
-                    .orElse(null);
-            backend().close();
-            yield State.DEAD;
-          }
-          case DRAIN -> setMaintenance(true);
-          case END_DRAIN -> setMaintenance(false);
-          case DEREGISTER -> {
-            deregister();
-            backend().close();
-            yield State.UNREGISTERED;
-          }
-        };
-    journal.add(this, "%s, port %d is %s".formatted(action, port, state));
+    return switch (action) {
+      case REPLACE -> replace();
+      case RECREATE -> {
+        deregister();
+        yield replace();
+      }
+      case RECONNECT -> {
+        backend().reconnect();
+        yield State.RUNNING;
+      }
+      case HANG -> {
+        backend().setHung(true);
+        yield State.HUNG;
+      }
+      case RESUME -> {
+        backend().setHung(false);
+        yield State.RUNNING;
+      }
+      case KILL -> {
+        witness =
+            backend()
+                .awaitPresence()
+                .map(it -> new Witness(it, deployment.starts(it)))
+                .orElse(null);
+        backend().close();
+        yield State.DEAD;
+      }
+      case DRAIN -> setMaintenance(true);
+      case END_DRAIN -> setMaintenance(false);
+      case DEREGISTER -> {
+        deregister();
+        backend().close();
+        yield State.UNREGISTERED;
+      }
+    };
   }
 
   private Backend backend() {
@@ -406,6 +460,9 @@ final class Instance implements AutoCloseable {
     if (evidence() == Evidence.PRESENCE && (state == State.RUNNING || state == State.DRAINING)) {
       backend().holdPresence();
     }
+    if (program != null) {
+      program.useToken(secret());
+    }
     deployment.deleteToken(former);
     registrationTokenDeleted = true;
     journal.add(this, "its token was rotated");
@@ -413,6 +470,9 @@ final class Instance implements AutoCloseable {
 
   @Override
   public void close() {
+    if (program != null) {
+      program.close();
+    }
     if (backend != null) {
       backend.close();
     }

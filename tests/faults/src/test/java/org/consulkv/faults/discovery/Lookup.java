@@ -16,7 +16,9 @@ enum Lookup {
   STALE_BLOCKING_QUERY("&stale"),
   CACHED_BLOCKING_QUERY("&cached"),
   RESULT_STREAM(""),
-  CHANGE_STREAM("");
+  CHANGE_STREAM(""),
+  JAVA_BALANCER(""),
+  JAVA_STREAM("");
 
   private final String parameters;
 
@@ -31,7 +33,8 @@ enum Lookup {
 
   boolean isAvailable(Subject subject, Node agent) {
     return switch (this) {
-      case PREPARED_QUERY, DNS, DNS_PREPARED_QUERY, RESULT_STREAM -> subject != Subject.KEYS;
+      case PREPARED_QUERY, DNS, DNS_PREPARED_QUERY, RESULT_STREAM, JAVA_BALANCER ->
+          subject != Subject.KEYS;
       case ALIAS_CHECKS -> subject != Subject.KEYS && subject.isLocalTo(agent);
       default -> true;
     };

@@ -21,6 +21,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.consulkv.client.ConsulClient;
+import org.consulkv.client.ConsulException;
+import org.consulkv.client.LoadBalancer;
+import org.consulkv.client.ServiceInstance;
+import org.consulkv.client.Watch;
 import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
@@ -75,6 +80,7 @@ final class Observer {
       Supplier<String> token,
       IntSupplier agentStarts,
       List<Instance> instances,
+      Deployment deployment,
       Consumer<String> violations) {}
 
   Observer(Lookup lookup, Subject subject, Node agent, Context context) {
@@ -207,12 +213,75 @@ final class Observer {
   void watch() {
     while (!Thread.currentThread().isInterrupted()) {
       Optional<String> error =
-          lookup == Lookup.RESULT_STREAM || lookup == Lookup.CHANGE_STREAM ? stream() : block();
+          switch (lookup) {
+            case RESULT_STREAM, CHANGE_STREAM -> stream();
+            case JAVA_BALANCER, JAVA_STREAM -> followWithJava();
+            default -> block();
+          };
       if (error.isPresent()) {
         lastError = error.get() + " at " + Journal.now();
         LockSupport.parkNanos(Deployment.RETRY_DELAY.toNanos());
       }
     }
+  }
+
+  /// Starts one watch of the Java client, which has to outlast all faults, and returns the error of
+  /// its start.
+  private Optional<String> followWithJava() {
+    String datacenter = subject.isLocalTo(agent) ? "" : subject.datacenter();
+    try (JavaClient application =
+        context.deployment().javaClient(List.of(agent), datacenter, context.token().get())) {
+      Watch watch = startJavaWatch(application.consul());
+      while (!Thread.currentThread().isInterrupted()) {
+        application.useToken(context.token().get());
+        lastError = application.lastError();
+        if (watch instanceof LoadBalancer balancer) {
+          latest =
+              listing(
+                  balancer.instances().stream().map(ServiceInstance::port).toList(),
+                  "stale: " + watch.isStale());
+        }
+        LockSupport.parkNanos(Deployment.RETRY_DELAY.toNanos());
+      }
+      return Optional.empty();
+    } catch (ConsulException e) {
+      return Optional.of(e.toString());
+    }
+  }
+
+  private Watch startJavaWatch(ConsulClient consul) {
+    if (lookup == Lookup.JAVA_BALANCER) {
+      return consul.services().balancer("web");
+    }
+    if (subject == Subject.KEYS) {
+      return consul.kv().passing().stream(
+          "backends/",
+          changes -> {
+            Map<String, Integer> written = new HashMap<>();
+            changes.written().forEach(key -> written.put(key.key(), Integer.parseInt(key.text())));
+            apply(changes.index(), changes.reset(), written, changes.deleted());
+          });
+    }
+    return consul.services().stream(
+        "web",
+        changes -> {
+          Map<String, Integer> written = new HashMap<>();
+          changes.written().forEach((id, instance) -> written.put(id.toString(), instance.port()));
+          apply(
+              changes.index(),
+              changes.reset(),
+              written,
+              changes.deleted().stream().map(Object::toString).toList());
+        });
+  }
+
+  private void apply(long at, boolean reset, Map<String, Integer> written, List<String> deleted) {
+    if (reset) {
+      streamed.clear();
+    }
+    streamed.putAll(written);
+    deleted.forEach(streamed::remove);
+    advance(at, listing(List.copyOf(streamed.values()), "index " + at));
   }
 
   /// Sends one blocking query, and returns its error.

@@ -9,6 +9,8 @@ enum Registration {
   AGENTLESS_PROBED(false, Evidence.PROBE),
   AGENTLESS_HEARTBEAT(false, Evidence.HEARTBEATS),
   AGENTLESS_PRESENCE(false, Evidence.PRESENCE),
+  JAVA_CLIENT(false, Evidence.JAVA_CLIENT),
+  AGENTLESS_JAVA_CLIENT(false, Evidence.JAVA_CLIENT),
   PROBED_KEY(true, Evidence.PROBE),
   SERVER_PROBED_KEY(true, Evidence.PROBE),
   HEARTBEAT_KEY(true, Evidence.HEARTBEATS),
@@ -20,6 +22,8 @@ enum Registration {
     PROBE,
     /// It sends a heartbeat every second.
     HEARTBEATS,
+    /// It is a [JavaProgram].
+    JAVA_CLIENT,
     /// It holds a request open. It sends no further heartbeats and its TTL is an hour, so neither
     /// can hide a wrong status.
     PRESENCE
@@ -39,7 +43,10 @@ enum Registration {
 
   /// Whether the instance belongs to no agent, so that its requests go through a [Balancer].
   boolean isAgentless() {
-    return this == AGENTLESS_PROBED || this == AGENTLESS_HEARTBEAT || this == AGENTLESS_PRESENCE;
+    return this == AGENTLESS_JAVA_CLIENT
+        || this == AGENTLESS_PROBED
+        || this == AGENTLESS_HEARTBEAT
+        || this == AGENTLESS_PRESENCE;
   }
 
   Evidence evidence() {

@@ -8,6 +8,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.discovery.checks.TtlMonitor;
+import org.consulkv.server.discovery.conflict.InstanceHolders;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -23,6 +24,7 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
@@ -128,7 +130,10 @@ public final class AgentlessOperations {
 
   /// Removes an instance with its checks if `serviceId` is given, otherwise one check. Fails with
   /// the kind `NOT_FOUND` if it does not exist.
-  public record Deregister(String serviceId, String checkId) implements Action<Void> {
+  ///
+  /// @param registrant the process that must hold the instance; 0 for any
+  public record Deregister(String serviceId, String checkId, long registrant)
+      implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return toWrite(owner(context));
@@ -157,8 +162,15 @@ public final class AgentlessOperations {
           owner(context)
               .orElseThrow(() ->
                   serviceId.isEmpty() ? unknown("check", checkId) : unknown("service", serviceId));
+      if (serviceId.isEmpty()) {
+        return context
+            .propose(new CatalogCommand.Deregister(AgentlessNode.NAME, "", checkId, owner))
+            .thenAccept(_ -> {});
+      }
+      InstanceHolders.require(
+          AgentlessCheck.holderOf(context.snapshot(), serviceId), registrant, serviceId);
       return context
-          .propose(new CatalogCommand.Deregister(AgentlessNode.NAME, serviceId, checkId, owner))
+          .propose(new AgentlessCommand.Deregister(serviceId, owner, registrant))
           .thenAccept(_ -> {});
     }
   }
@@ -195,7 +207,9 @@ public final class AgentlessOperations {
   /// Sets the status of a TTL check, and restarts its TTL. It runs on the leader.
   ///
   /// @param registration the [TtlRegistration] that the check must have; empty for any
-  public record Heartbeat(String checkId, String registration, Beat beat) implements Action<Void> {
+  /// @param registrant the process that must hold the instance; 0 for any
+  public record Heartbeat(String checkId, String registration, Beat beat, long registrant)
+      implements Action<Void> {
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -233,6 +247,8 @@ public final class AgentlessOperations {
       }
       Optional<AgentlessCheck> found =
           context.snapshot().first(AgentlessCheck.TTL, checkId, WatchSet.NONE);
+      found.ifPresent(
+          row -> InstanceHolders.require(row.holder(), registrant, row.definition().serviceId()));
       if (!registration.isEmpty()
           && found.filter(row -> row.registration().equals(registration)).isEmpty()) {
         throw new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered or replaced");

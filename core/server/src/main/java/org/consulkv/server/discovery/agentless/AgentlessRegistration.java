@@ -14,6 +14,7 @@ import org.consulkv.server.discovery.catalog.RegistrationValidator;
 import org.consulkv.server.discovery.checks.ResultValidator;
 import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.server.discovery.conflict.CatalogReplacements;
+import org.consulkv.server.discovery.conflict.InstanceHolders;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -32,6 +33,7 @@ import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.AgentlessOutcome;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.radix.WatchSet;
@@ -45,7 +47,10 @@ import org.consulkv.state.radix.WatchSet;
 /// @param service empty to register only a check
 /// @param replacesChecks whether to remove the other checks of the instance
 public record AgentlessRegistration(
-    Optional<Service> service, List<Definition> checks, boolean replacesChecks)
+    Optional<Service> service,
+    List<Definition> checks,
+    boolean replacesChecks,
+    Registrant registrant)
     implements Action<Void> {
   /// The longest JSON of a definition.
   public static final int MAX_DEFINITION_BYTES = 8192;
@@ -182,12 +187,16 @@ public record AgentlessRegistration(
         service.map(RegistrationValidator::withValidWeights),
         checks,
         replacesChecks,
-        probeLimitBytes);
+        probeLimitBytes,
+        service.isPresent() ? registrant : Registrant.UNKNOWN);
   }
 
   static void requireDone(Outcome outcome) {
     if (outcome instanceof Outcome.Failed(String reason)) {
       throw invalid(reason);
+    }
+    if (outcome instanceof AgentlessOutcome.Replaced(String id)) {
+      throw InstanceHolders.replaced(id);
     }
     if (outcome instanceof AgentlessOutcome.TooManyProbes) {
       throw new ApiException(

@@ -56,7 +56,7 @@ final class CommandCost {
           case KvCommand kv -> of(kv, state);
           case TxnCommand txn -> of(txn.operations(), state);
           case CatalogCommand catalog -> of(catalog, state);
-          case AgentlessCommand agentless -> of(agentless);
+          case AgentlessCommand agentless -> of(agentless, state);
           case AuthorizedCommand authorized -> of(authorized.command(), state);
           case ExtendedKvCommand extended -> of(extended);
           case SessionCommand session -> of(session, state);
@@ -126,9 +126,11 @@ final class CommandCost {
   }
 
   /// Reports keep their order, as those of keys do.
-  private static long of(AgentlessCommand command) {
+  private static long of(AgentlessCommand command, StateView state) {
     return switch (command) {
       case AgentlessCommand.Register register -> register.checks().size();
+      case AgentlessCommand.Deregister removal ->
+          of(new CatalogCommand.Deregister(AgentlessNode.NAME, removal.serviceId(), ""), state);
       case AgentlessCommand.Report report -> Math.min(report.results().size(), COSTLY - 1);
       case AgentlessCommand.RemoveFailed _ -> 1; // the leader limits the batch
     };

@@ -26,6 +26,7 @@ import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessOutcome;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
@@ -129,7 +130,8 @@ class AgentlessChecksTest {
   @Test
   void refusesTheLossOfAnEarlierRegistration() {
     web.start("a", ZERO);
-    var loss = new AgentlessOperations.Heartbeat("a", web.registration("a"), Beat.loss("r", ZERO));
+    var loss =
+        new AgentlessOperations.Heartbeat("a", web.registration("a"), Beat.loss("r", ZERO), 0);
     web.register(AgentlessServer.ttl("a", ZERO), "10.0.0.1");
     assertThatThrownBy(node.run(loss)::join).hasMessageContaining("replaced");
     assertExpiresAfter(TTL);
@@ -173,7 +175,7 @@ class AgentlessChecksTest {
     assertThat(registerWithRoomForOne("a")).isEqualTo(AgentlessOutcome.DONE);
     assertThat(registerWithRoomForOne("b")).isInstanceOf(AgentlessOutcome.TooManyProbes.class);
     assertThat(web.status("b")).isEmpty();
-    node.run(new AgentlessOperations.Deregister("a", "")).join();
+    node.run(new AgentlessOperations.Deregister("a", "", 0)).join();
     assertThat(registerWithRoomForOne("b")).isEqualTo(AgentlessOutcome.DONE);
   }
 
@@ -184,7 +186,8 @@ class AgentlessChecksTest {
             Optional.of(AgentlessServer.instance(id, "10.0.0.1")),
             List.of(AgentlessServer.probe(id)),
             false,
-            OwnCheck.PROBE_BYTES);
+            OwnCheck.PROBE_BYTES,
+            Registrant.UNKNOWN);
     return node.server.writes().propose(register).join();
   }
 
@@ -203,7 +206,8 @@ class AgentlessChecksTest {
                   Optional.of(AgentlessServer.instance(id, "10.0.0.1")),
                   List.of(check),
                   false,
-                  Long.MAX_VALUE))
+                  Long.MAX_VALUE,
+                  Registrant.UNKNOWN))
           .join();
       node.server
           .writes()

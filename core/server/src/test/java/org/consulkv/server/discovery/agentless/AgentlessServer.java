@@ -12,6 +12,7 @@ import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
@@ -45,7 +46,10 @@ final class AgentlessServer {
   void register(AgentlessCheck.Definition check, String address) {
     node.run(
             new AgentlessRegistration(
-                Optional.of(instance(check.serviceId(), address)), List.of(check), false))
+                Optional.of(instance(check.serviceId(), address)),
+                List.of(check),
+                false,
+                Registrant.UNKNOWN))
         .join();
   }
 
@@ -56,7 +60,7 @@ final class AgentlessServer {
   }
 
   void send(String id, Beat beat) {
-    node.run(new AgentlessOperations.Heartbeat(id, "", beat)).join();
+    node.run(new AgentlessOperations.Heartbeat(id, "", beat, 0)).join();
   }
 
   /// Logs a result directly, as the leader does for a probe.

@@ -33,6 +33,7 @@ import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.radix.RowMeter;
@@ -273,7 +274,8 @@ class HealthSummaryTest {
         new AgentlessCheck.Definition(
             service.id(), "c", "", service.id(), "", "", own, Duration.ZERO, 0);
     var register =
-        new AgentlessCommand.Register("dc1", Optional.of(service), List.of(check), true, 0);
+        new AgentlessCommand.Register(
+            "dc1", Optional.of(service), List.of(check), true, 0, Registrant.UNKNOWN);
     catalog.apply(
         List.of(
             CommandCodec.encode(new Command.RaiseVersion(StateVersion.AGENTLESS)),

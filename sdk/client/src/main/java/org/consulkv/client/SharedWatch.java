@@ -1,0 +1,231 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.client.ConsulException.Kind;
+
+/// One watch of the instances of a service, for all balancers of a client. Tags are selected here
+/// and not by the agent, so that they need no further connection.
+///
+/// The watch is running or suspended. It runs while a [Lease] has been used within its idle
+/// timeout, or has a listener. [Watches] suspends it otherwise, which closes its connection and
+/// ends its thread. The next use resumes it, and waits briefly for a current list.
+///
+/// Balancers read the list when they need it, and this class has no reference to them. So one that
+/// is never closed costs nothing, and is collected as garbage.
+///
+/// Threading: thread-safe. `lifecycle` serializes suspending and resuming, which block; this
+/// object's lock guards updates of the histories, and may be taken inside it.
+final class SharedWatch {
+  /// Keeps sums with `System.nanoTime()` from overflowing.
+  static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
+
+  private final String name;
+  private final QueryWatch<List<ServiceInstance>> watch;
+  private final Background background;
+  private final Runnable usageChanged;
+  private final Object lifecycle = new Object();
+
+  /// By the required tags.
+  private final Map<Set<String>, InstanceHistory> histories = new ConcurrentHashMap<>();
+
+  private final Map<Runnable, Lease> listeners = new ConcurrentHashMap<>();
+
+  /// When the leases with each idle timeout stop needing the watch.
+  private final Map<Long, Usage> usages = new ConcurrentHashMap<>();
+
+  private volatile boolean suspended;
+  private volatile boolean warned;
+
+  /// The leases that have one idle timeout.
+  private static final class Usage {
+    private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
+    private int leases; // guarded by `lifecycle`
+  }
+
+  /// Starts the watch.
+  ///
+  /// @param usageChanged called when [#suspendIfUnused] may have to run sooner
+  SharedWatch(
+      String name,
+      QueryWatch<List<ServiceInstance>> watch,
+      Background background,
+      Runnable usageChanged) {
+    this.name = name;
+    this.watch = watch;
+    this.background = background;
+    this.usageChanged = usageChanged;
+    watch.start(this::update);
+  }
+
+  /// @param idleTimeout zero for none
+  Lease lease(List<String> tags, Duration idleTimeout) {
+    long timeoutNanos = TimeUnit.NANOSECONDS.convert(idleTimeout);
+    Lease lease;
+    synchronized (lifecycle) {
+      lease =
+          new Lease(
+              Set.copyOf(tags),
+              timeoutNanos == 0 ? FOREVER_NANOS : Math.min(timeoutNanos, FOREVER_NANOS));
+      lease.use();
+    }
+    usageChanged.run();
+    return lease;
+  }
+
+  /// Returns the nanoseconds after which the watch may be unused.
+  long suspendIfUnused() {
+    synchronized (lifecycle) {
+      long now = System.nanoTime();
+      long left =
+          usages.entrySet().stream()
+              .mapToLong(it ->
+                  listeners.isEmpty()
+                      ? it.getKey() - (now - it.getValue().lastNanos.get())
+                      : FOREVER_NANOS)
+              .max()
+              .orElse(0);
+      if (left <= 0 && !suspended) {
+        suspended = true;
+        watch.close();
+      }
+      return suspended ? FOREVER_NANOS : left;
+    }
+  }
+
+  /// Forgets the histories, because the list may have become empty long ago.
+  private void resume() {
+    synchronized (lifecycle) {
+      if (suspended) {
+        histories.clear();
+        watch.resume(this::update);
+        suspended = false;
+        usageChanged.run();
+      }
+    }
+  }
+
+  private void update(List<ServiceInstance> all) {
+    synchronized (this) {
+      long now = System.nanoTime();
+      histories.replaceAll((tags, history) -> history.then(withTags(all, tags), now));
+    }
+    warned = false;
+    listeners.keySet().forEach(Runnable::run);
+  }
+
+  private synchronized InstanceHistory startHistory(Set<String> tags) {
+    return histories.computeIfAbsent(
+        tags, key -> InstanceHistory.EMPTY.then(withTags(watch.value(), key), System.nanoTime()));
+  }
+
+  /// Ignores case, as the agent does.
+  private static List<ServiceInstance> withTags(List<ServiceInstance> all, Set<String> tags) {
+    return all.stream()
+        .filter(
+            it -> tags.stream().allMatch(tag -> it.tags().stream().anyMatch(tag::equalsIgnoreCase)))
+        .toList();
+  }
+
+  /// The use of the watch by one balancer or listener. Once closed, it keeps its last list.
+  final class Lease {
+    private final Set<String> tags;
+    private final long idleTimeoutNanos;
+    private final Usage usage;
+    private volatile InstanceHistory last = InstanceHistory.EMPTY;
+    private volatile boolean closed;
+
+    private Lease(Set<String> tags, long idleTimeoutNanos) {
+      this.tags = tags;
+      this.idleTimeoutNanos = idleTimeoutNanos;
+      usage = usages.computeIfAbsent(idleTimeoutNanos, key -> new Usage());
+      usage.leases++;
+    }
+
+    /// Counts as a use, and blocks if it resumes the watch.
+    void use() {
+      if (!closed) {
+        usage.lastNanos.set(System.nanoTime());
+        if (suspended) {
+          resume();
+        }
+        last = history();
+      }
+    }
+
+    /// Does not block.
+    InstanceHistory history() {
+      if (closed || suspended) {
+        return last;
+      }
+      InstanceHistory known = histories.get(tags);
+      InstanceHistory current = known == null ? startHistory(tags) : known;
+      last = current;
+      return current;
+    }
+
+    /// Returns the instances that get calls now, and warns once if they are former ones.
+    List<ServiceInstance> candidates(Duration gracePeriod) {
+      InstanceHistory history = history();
+      List<ServiceInstance> candidates = history.candidates(gracePeriod, System.nanoTime());
+      if (history.healthy().isEmpty() && !candidates.isEmpty() && !warned) {
+        warned = true;
+        String reaction = "; calling the former ones for up to " + Transport.format(gracePeriod);
+        background.report(new ConsulException(Kind.NO_INSTANCE, lack() + reaction, null));
+      }
+      return candidates;
+    }
+
+    /// Describes the lack of instances.
+    String lack() {
+      return name + " has no healthy instance" + watch.hiddenNote();
+    }
+
+    /// Keeps the watch running, and calls the listener after each update. It must not block.
+    void addListener(Runnable listener) {
+      synchronized (lifecycle) {
+        use();
+        if (!closed) {
+          listeners.put(listener, this);
+        }
+      }
+    }
+
+    void removeListener(Runnable listener) {
+      usage.lastNanos.set(System.nanoTime());
+      listeners.remove(listener);
+      usageChanged.run();
+    }
+
+    /// Whether the watch is stale, or former instances get the calls. It keeps a running watch from
+    /// being suspended, which would make it stale.
+    boolean isStale(Duration gracePeriod) {
+      if (closed) {
+        return true;
+      }
+      usage.lastNanos.set(System.nanoTime());
+      return watch.isStale() || !history().graceLeft(gracePeriod, System.nanoTime()).isZero();
+    }
+
+    void close() {
+      synchronized (lifecycle) {
+        if (closed) {
+          return;
+        }
+        last = history();
+        closed = true;
+        listeners.values().removeIf(this::equals);
+        if (--usage.leases == 0) {
+          usages.remove(idleTimeoutNanos);
+        }
+        var unused = suspendIfUnused();
+      }
+      usageChanged.run();
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package org.consulkv.client;
+
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consulkv.client.ConsulException.Kind;
+import org.jspecify.annotations.Nullable;
+
+/// The watches and streams of a client. Each holds a connection, and the agent's limit for those is
+/// shared by all processes on the machine. So this class shares the watches of balancers, suspends
+/// unused ones, and warns of too many.
+///
+/// Threading: thread-safe; its lock guards only the start of the task that suspends watches.
+final class Watches {
+  /// Half of the agent's default limit.
+  private static final int MANY = 100;
+
+  private final Background background;
+  private final AtomicInteger running = new AtomicInteger();
+
+  /// Callers wait for the first read of another one, so that they open one connection. A watch that
+  /// runs is reachable from its task, and a suspended one from its leases.
+  private final Map<Key, CompletableFuture<WeakReference<SharedWatch>>> shared =
+      new ConcurrentHashMap<>();
+
+  private Background.@Nullable Task suspender;
+
+  private record Key(String target, Consistency consistency) {}
+
+  /// A list of instances that the agent has.
+  ///
+  /// @param name of the service or the prefix, for messages
+  /// @param parse the same for all sources with this target
+  record Source(
+      Reads reads, String name, String target, Function<Json, List<ServiceInstance>> parse) {
+    /// Blocks for the first read if no watch of the target is running.
+    ///
+    /// @param idleTimeout zero for none
+    SharedWatch.Lease lease(List<String> tags, Duration idleTimeout) {
+      return reads.watches().lease(this, watch -> watch.lease(tags, idleTimeout));
+    }
+  }
+
+  Watches(Background background) {
+    this.background = background;
+  }
+
+  /// Like [Background#repeat], for a task that holds a connection.
+  Subscription start(String name, Consumer<Background.Task> step, Runnable cleanup) {
+    if (running.incrementAndGet() == MANY) {
+      background.reportOnce(
+          new ConsulException(
+              Kind.REFUSED,
+              "this client has "
+                  + MANY
+                  + " watches, and each holds a connection"
+                  + ConsulException.CONNECTION_LIMIT,
+              null));
+    }
+    return background.repeat(
+        name,
+        step,
+        () -> {
+          running.decrementAndGet();
+          cleanup.run();
+        });
+  }
+
+  private SharedWatch.Lease lease(Source source, Function<SharedWatch, SharedWatch.Lease> lease) {
+    Key key = new Key(source.target(), source.reads().consistency());
+    while (true) {
+      var mine = new CompletableFuture<WeakReference<SharedWatch>>();
+      var known = shared.putIfAbsent(key, mine);
+      if (known == null) {
+        return create(key, source, lease, mine);
+      }
+      SharedWatch watch = await(known);
+      if (watch != null) {
+        return lease.apply(watch);
+      }
+      shared.remove(key, known);
+    }
+  }
+
+  private SharedWatch.Lease create(
+      Key key,
+      Source source,
+      Function<SharedWatch, SharedWatch.Lease> lease,
+      CompletableFuture<WeakReference<SharedWatch>> result) {
+    try {
+      var query = new QueryWatch<>(source.reads(), source.target(), source.parse());
+      Runnable wake = suspender()::wake;
+      var watch = new SharedWatch(source.name(), query, background, wake);
+      SharedWatch.Lease first = lease.apply(watch);
+      result.complete(new WeakReference<>(watch));
+      wake.run();
+      return first;
+    } catch (ConsulException e) {
+      if (e.kind() != Kind.INTERRUPTED) {
+        shared.remove(key, result);
+        result.completeExceptionally(e);
+      }
+      throw e;
+    } finally {
+      result.complete(
+          new WeakReference<>(null)); // after any other failure, each caller tries itself
+    }
+  }
+
+  /// Returns null if the caller has to create the watch.
+  private static @Nullable SharedWatch await(CompletableFuture<WeakReference<SharedWatch>> watch) {
+    try {
+      return watch.get().get();
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the first read of a watch", e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof ConsulException failure) {
+        throw failure;
+      }
+      throw new IllegalStateException("the first read of a watch failed", e);
+    }
+  }
+
+  private synchronized Background.Task suspender() {
+    if (suspender == null) {
+      suspender = background.repeat("idle-watches", this::suspendUnused, () -> {});
+    }
+    return suspender;
+  }
+
+  private void suspendUnused(Background.Task self) {
+    long pauseNanos = SharedWatch.FOREVER_NANOS;
+    for (var entry : shared.entrySet()) {
+      var started = entry.getValue();
+      if (started.isDone() && !started.isCompletedExceptionally()) {
+        SharedWatch watch = started.join().get();
+        if (watch == null) {
+          shared.remove(entry.getKey(), started);
+        } else {
+          pauseNanos = Math.min(pauseNanos, watch.suspendIfUnused());
+        }
+      }
+    }
+    self.pause(Duration.ofNanos(pauseNanos));
+  }
+}
