@@ -29,7 +29,7 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.jspecify.annotations.Nullable;
 
 /// The deadlines of TTL checks during one leadership. A check gets its full TTL when it is first
-/// seen. Only results that change something are logged.
+/// seen, and again after a restore. Only results that change something are logged.
 ///
 /// The opening of a presence request is such a change. The loss of the request before it may reach
 /// a later leader, which must know that it is superseded. While the state has an older version,
@@ -70,6 +70,9 @@ final class HeartbeatTimers {
 
   /// Whether a heartbeat has queued a visit before all others.
   private final AtomicBoolean hasEarlierVisit = new AtomicBoolean();
+
+  /// Identifies the restored state to which the deadlines belong.
+  private long restoreIndex;
 
   private static final class Deadline {
     private final String id;
@@ -191,6 +194,7 @@ final class HeartbeatTimers {
   ///
   /// @param limit the most visits
   synchronized CompletableFuture<?> expire(int limit) {
+    discardAfterRestore();
     Snapshot now = state.get();
     long nowNanos = nowNanos();
     Map<LeaderCheck.Reporter, List<Deadline>> expired = new LinkedHashMap<>();
@@ -249,7 +253,18 @@ final class HeartbeatTimers {
     return hasEarlierVisit.getAndSet(false);
   }
 
+  /// A restored check may have the ID of one whose TTL has passed.
+  private void discardAfterRestore() {
+    long latest = state.get().restoreIndex();
+    if (latest != restoreIndex) {
+      restoreIndex = latest;
+      deadlines.clear();
+      queue.clear();
+    }
+  }
+
   private Deadline deadline(LeaderCheck check) {
+    discardAfterRestore();
     Deadline deadline = deadlines.get(check.id());
     if (deadline == null) {
       deadline =
