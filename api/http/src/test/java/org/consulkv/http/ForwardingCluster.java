@@ -1,5 +1,8 @@
 package org.consulkv.http;
 
+import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.store.CommandCodec;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -56,9 +59,12 @@ final class ForwardingCluster implements AutoCloseable {
   }
 
   private static Server follower(DirectLog<Outcome> log, SystemTimers timers, AclSettings acl) {
+    var empty = new Store();
+    var _ =
+        empty.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(StateVersion.latest()))));
     return Server.start(
         log,
-        new Store(),
+        empty,
         new SystemClock(),
         timers,
         new SystemRandomSource(),
