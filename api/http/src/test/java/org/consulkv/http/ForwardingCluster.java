@@ -1,8 +1,5 @@
 package org.consulkv.http;
 
-import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
-import org.consulkv.state.store.CommandCodec;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +19,10 @@ import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 
