@@ -18,6 +18,7 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.HttpHandler;
 import org.consulkv.cli.watch.ScriptHandler;
@@ -95,7 +96,7 @@ final class AgentWatches implements AutoCloseable {
         new Client(
             new ClientConfig(
                 address,
-                token,
+                Token.of(token),
                 "",
                 false,
                 false,

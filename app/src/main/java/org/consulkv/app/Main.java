@@ -11,6 +11,7 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.consulkv.base.process.OrphanReaper;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.RawText;
 import org.consulkv.cli.Cli;
@@ -49,6 +50,7 @@ public final class Main {
     }
     if (untilInterrupted || (args.length > 0 && args[0].equals("agent"))) {
       disableNameCache();
+      OrphanReaper.startIfInit();
     }
     // Otherwise the JDK's HTTP client would not send the password of HTTPS_PROXY.
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");

@@ -23,6 +23,7 @@ import org.consulkv.base.pem.PemStores;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Token;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.SystemClock;
@@ -118,7 +119,7 @@ class AutoEncryptTest {
         new Client(
             new ClientConfig(
                 "https://127.0.0.1:" + client.securePort,
-                "root",
+                Token.of("root"),
                 "",
                 true,
                 true,

@@ -15,6 +15,7 @@ import javax.net.ssl.SSLSocket;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Token;
 import org.consulkv.environment.AgentException;
 import org.consulkv.routing.tls.TlsFiles;
 import org.consulkv.testkit.machine.Await;
@@ -158,7 +159,7 @@ class HttpsTest {
       var config =
           new ClientConfig(
               address,
-              "",
+              Token.NONE,
               "",
               true,
               true,
@@ -187,7 +188,7 @@ class HttpsTest {
       var config =
           new ClientConfig(
               address,
-              "",
+              Token.NONE,
               "",
               true,
               true,
@@ -220,7 +221,7 @@ class HttpsTest {
     return new Client(
         new ClientConfig(
             "https://127.0.0.1:" + one.securePort,
-            "",
+            Token.NONE,
             "",
             true,
             true,

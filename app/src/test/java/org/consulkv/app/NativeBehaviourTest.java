@@ -1,14 +1,10 @@
 package org.consulkv.app;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -30,16 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NativeBehaviourTest {
   private static final String ROOT = "3f0e8a52-7c1d-4b6e-9a2f-0c5d1e7b9a11";
 
-  /// `await` waits for a condition; `limited` prints the secret of a new token with a rate limit.
+  /// `limited` prints the secret of a new token with a rate limit.
   private static final String FUNCTIONS =
       """
-      set -eo pipefail
-      trap 'kill -9 $(jobs -p) 2>/dev/null || :' EXIT
-      await() {
-        for _ in $(seq 600); do "$@" 2>/dev/null && return; sleep 0.1; done
-        echo "timed out: $*"; return 1
-      }
-      gone() { ! kill -0 "$1"; }
       limited() {
         local id=$(cat /proc/sys/kernel/random/uuid) secret=$(cat /proc/sys/kernel/random/uuid)
         consul acl token create -policy-name=global-management -accessor=$id -secret=$secret >&2
@@ -296,25 +285,8 @@ class NativeBehaviourTest {
 
   /// Returns both outputs of a script, which must succeed, with one character for each byte.
   private String run(String script, String... wrapper) throws Exception {
-    List<String> command = new ArrayList<>(List.of(wrapper));
-    command.addAll(List.of("bash", "-c", FUNCTIONS + script));
-    var builder = new ProcessBuilder(command).directory(folder.toFile());
-    var environment = builder.environment();
-    environment.clear();
-    environment.put("PATH", System.getProperty("consul.dist") + "/bin:" + System.getenv("PATH"));
-    environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("CONSUL_HTTP_ADDR", "127.0.0.1:" + agent.port);
-    environment.put("CONSUL_HTTP_TOKEN", ROOT);
-    Path output = folder.resolve("output");
-    Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
-    try {
-      boolean succeeded = process.waitFor(150, SECONDS) && process.exitValue() == 0;
-      String text = Files.readString(output, ISO_8859_1);
-      assertThat(succeeded).as("the script has succeeded: %s", text).isTrue();
-      return text;
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+    Map<String, String> variables =
+        Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + agent.port, "CONSUL_HTTP_TOKEN", ROOT);
+    return BashScript.run(FUNCTIONS + script, folder, variables, wrapper);
   }
 }

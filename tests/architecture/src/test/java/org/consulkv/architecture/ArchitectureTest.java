@@ -246,11 +246,12 @@ class ArchitectureTest {
 
   /// Java has no API for what these classes do. Speed is no reason to add one.
   @Test
-  void onlySignalsDatagramsInodesAndDescriptorsNeedNativeCalls() {
+  void onlySignalsProcessesDatagramsAndInodesNeedNativeCalls() {
     onlyUsedBy(
         "org\\.consulkv\\.base\\.process\\.CLibrary\\..*",
         "checks\\.probe\\.command\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.\\w+"
-            + "|base\\.process\\.(CLibrary|NativeProcess)");
+            + "|base\\.process\\.(CLibrary|NativeProcess|OrphanReaper)"
+            + "|cli\\.process\\.(ProcessMark|Signal|SignalCatcher)");
     onlyUsedBy(
         "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
         "base\\.process\\.CLibrary");

@@ -151,7 +151,9 @@ class PresenceFaultsTest {
       assertThat(run(node, "-name=wrapped", "-meta=consul-x=y", "touch", "" + started).waitFor())
           .isEqualTo(1);
       assertThat(started).doesNotExist();
-      assertThat(body(node, WRAPPED)).isEqualTo("[]");
+      Await.until(TimeLimits.HANG, () -> body(node, WRAPPED).contains("with 138"), this::output);
+      assertThat(run(node, "-name=wrapped", "true").waitFor()).isZero();
+      Await.until(TimeLimits.HANG, () -> body(node, WRAPPED).equals("[]"), this::output);
 
       // When it gets the signal, the program records whether it is still registered.
       Path seen = folder.resolve("seen");

@@ -49,9 +49,12 @@ public final class Monitor extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Request request = client.get("/v1/agent/monitor").param("loglevel", logLevel.text());
     request.paramIf(isJson(), "logjson", "true");
-    try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK);
-        Response response = request.sendOk()) {
-      copy(response.body(), terminal);
+    try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK)) {
+      do { // the agent ends the stream of a token that was deleted
+        try (Response response = request.sendOk()) {
+          copy(response.body(), terminal);
+        }
+      } while (request.hasOutdatedToken());
     }
     terminal.print("");
     terminal.print("The agent closed the log stream. It has probably stopped.");

@@ -40,7 +40,21 @@ public final class Client {
     Redirect to = Redirect.parse(url);
     var config =
         new ClientConfig(
-            url, "", "", false, verifyTls, "", "", "", "", "", "", "", "", false, System.getenv());
+            url,
+            Token.NONE,
+            "",
+            false,
+            verifyTls,
+            "",
+            "",
+            "",
+            "",
+            "",
+            "",
+            "",
+            "",
+            false,
+            System.getenv());
     return () ->
         new Request(config, to.server(), null, new Usage(), method, to.location()).toOtherServer();
   }
@@ -57,13 +71,13 @@ public final class Client {
     return request("PUT", path);
   }
 
-  /// The secret of the token; empty for none.
+  /// The current secret of the token; empty for none.
   public String token() {
-    return config.token();
+    return config.token().secret();
   }
 
   public boolean hasToken() {
-    return !config.token().isEmpty();
+    return !token().isEmpty();
   }
 
   public Request post(String path) {
@@ -80,7 +94,12 @@ public final class Client {
   }
 
   /// Returns a client for the same agent that sends another token.
-  public Client withToken(String token) {
+  public Client withToken(String secret) {
+    return withToken(Token.of(secret));
+  }
+
+  /// As [#withToken(String)], for a token that may change.
+  public Client withToken(Token token) {
     return new Client(
         new ClientConfig(
             config.address(),

@@ -15,7 +15,7 @@ import java.util.Map;
 /// @param environment the variables that select proxies and the authorities of the machine
 public record ClientConfig(
     String address,
-    String token,
+    Token token,
     String basicAuth,
     boolean tls,
     boolean tlsVerify,
@@ -34,6 +34,20 @@ public record ClientConfig(
   /// Returns a configuration with an address and defaults for everything else.
   public static ClientConfig of(String address) {
     return new ClientConfig(
-        address, "", "", false, true, "", "", "", "", "", "", "", "", false, System.getenv());
+        address,
+        Token.NONE,
+        "",
+        false,
+        true,
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        false,
+        System.getenv());
   }
 }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Request {
   private static final int COPY_BYTES = 64 * 1024;
   private static final int MAX_REDIRECTS = 10;
+  private static final int FORBIDDEN = 403;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final long REFUSAL_WAIT_SECONDS = 60;
 
@@ -44,6 +45,9 @@ public final class Request {
   private final Map<String, List<String>> headers = new LinkedHashMap<>();
   private byte @Nullable [] body;
   private @Nullable Supplier<InputStream> stream;
+
+  /// The token of the last attempt.
+  private String secret = "";
 
   private long streamBytes;
   private boolean toAgent = true;
@@ -154,17 +158,28 @@ public final class Request {
   /// Accepts any status, but no page that a proxy sends in place of the agent's response.
   ///
   /// Another host receives neither the token nor the password. A request of a command that a rate
-  /// limit has refused is [repeated][#waitingAtMost]: it had no effect, even if it is a write.
+  /// limit has refused is [repeated][#waitingAtMost]: it had no effect, even if it is a write. So
+  /// is one whose token was refused, if the token file has another one by then.
   public Response send() {
     long startNanos = System.nanoTime();
     Response response = follow();
     while (response.status() == TOO_MANY_REQUESTS && Refusal.await(this, response, startNanos)) {
       response = follow();
     }
+    if (response.status() == FORBIDDEN && hasOutdatedToken()) {
+      response.close();
+      return follow();
+    }
     return response;
   }
 
+  /// Whether the token file has changed since this request was sent.
+  public boolean hasOutdatedToken() {
+    return !config.token().secret().equals(secret);
+  }
+
   private Response follow() {
+    secret = config.token().secret();
     Redirect at = new Redirect(target, target.prefix() + pathAndQuery());
     for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
       Response response = sendTo(at);
@@ -220,7 +235,7 @@ public final class Request {
               + ") is not from an agent; check the address, and whether a proxy asks for a login");
     }
     // Without the token, lists would silently lack what the anonymous token may not read.
-    if (!config.token().isEmpty()
+    if (!secret.isEmpty()
         && !target.isSameHost(from.server())
         && (response.status() == 403
             || response.header("X-Consul-Default-Acl-Policy").equals("deny"))) {
@@ -280,7 +295,7 @@ public final class Request {
 
   /// Records that the response has no results.
   void recordEmpty(Response response) {
-    if (config.token().isEmpty() && response.header("X-Consul-Default-Acl-Policy").equals("deny")) {
+    if (secret.isEmpty() && response.header("X-Consul-Default-Acl-Policy").equals("deny")) {
       usage.addAnonymousEmptyRead();
     }
   }
@@ -372,8 +387,8 @@ public final class Request {
   }
 
   private void putCredentials(Map<String, List<String>> all) {
-    if (!config.token().isEmpty()) {
-      all.put("X-Consul-Token", List.of(config.token()));
+    if (!secret.isEmpty()) {
+      all.put("X-Consul-Token", List.of(secret));
     }
     if (!target.userInfo().isEmpty()) {
       all.put("Authorization", List.of(UserInfo.basicAuthorization(target.userInfo())));

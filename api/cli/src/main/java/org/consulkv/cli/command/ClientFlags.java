@@ -1,9 +1,6 @@
 package org.consulkv.cli.command;
 
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,6 +8,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.GoValues;
@@ -153,19 +151,24 @@ public final class ClientFlags {
   }
 
   /// A token file takes precedence over a token, and flags over the environment. Empty values and
-  /// files count as not set.
-  private String token(Terminal terminal) {
-    String fromFlags = token("-token-file", tokenFile.text(), "-token", token.text());
-    return fromFlags.isEmpty()
-        ? token(
-            tokenFile.variable(),
-            terminal.environment(tokenFile.variable()),
-            token.variable(),
-            terminal.environment(token.variable()))
-        : fromFlags;
+  /// files count as not set. The result follows the file that has the token, or else the first.
+  private Token token(Terminal terminal) {
+    String file = tokenFile.text();
+    String secret = secret("-token-file", file, "-token", token.text());
+    if (secret.isEmpty()) {
+      String inherited = terminal.environment(tokenFile.variable());
+      secret =
+          secret(
+              tokenFile.variable(),
+              inherited,
+              token.variable(),
+              terminal.environment(token.variable()));
+      file = file.isEmpty() || tokenSource.startsWith(tokenFile.variable()) ? inherited : file;
+    }
+    return Token.inFile(file, secret);
   }
 
-  private String token(String fileOption, String file, String valueOption, String value) {
+  private String secret(String fileOption, String file, String valueOption, String value) {
     String stored = file.isEmpty() ? "" : fileText(file);
     tokenSource = stored.isEmpty() ? valueOption : fileOption + "=" + file;
     return stored.isEmpty() ? value : stored;
@@ -182,8 +185,8 @@ public final class ClientFlags {
 
   /// Reads a token from a file.
   public static String fileText(String path) {
-    try (InputStream file = new FileInputStream(path)) {
-      return new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+    try {
+      return Token.read(path);
     } catch (IOException e) {
       throw new ClientError("Error loading token file: " + InputFiles.openError(path, e));
     }

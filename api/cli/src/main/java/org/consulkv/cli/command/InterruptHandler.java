@@ -50,6 +50,12 @@ public final class InterruptHandler implements AutoCloseable {
     this.status = status;
   }
 
+  /// Interrupts the process, for a signal that the virtual machine does not handle.
+  public void trigger() {
+    interrupted.complete(null);
+    Thread.ofPlatform().name("interrupt").daemon().start(this::interrupt);
+  }
+
   private void interrupt() {
     interrupted.complete(null);
     action.run();

@@ -20,8 +20,8 @@ import org.consulkv.cli.process.Presence;
 import org.consulkv.cli.services.Placement;
 import org.consulkv.cli.services.ServiceRegistration;
 
-/// `consul demo serve`. One process serves and holds the presence, so that a crash leaves a
-/// critical instance to look at. `consul services run` would deregister it.
+/// `consul demo serve`. One process serves and holds the presence, so that the demo needs no
+/// further program.
 ///
 /// Threading: the command's thread waits for an interrupt; others serve and send the heartbeats.
 public final class DemoServe extends ClientCommand {

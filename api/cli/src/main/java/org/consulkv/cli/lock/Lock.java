@@ -8,6 +8,8 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.process.Signal;
+import org.consulkv.cli.process.SignalRelay.StopSignals;
 import org.consulkv.cli.watch.ScriptHandler;
 
 /// `consul lock`.
@@ -34,6 +36,7 @@ public final class Lock extends ClientCommand {
   private final Flag shell =
       flags.declare(
           "shell", FlagKind.SWITCH, "true", "Runs PROGRAM through $SHELL, or else /bin/sh");
+  private final Flag stopSignal = StopSignals.declare(flags);
   private final Flag timeout =
       flags.declare(
           "timeout",
@@ -61,13 +64,14 @@ public final class Lock extends ClientCommand {
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
-        "consul lock [options] PREFIX PROGRAM [ARGUMENT...]",
+        "consul lock [options] PREFIX [--] PROGRAM [ARGUMENT...]",
         "Runs a program while holding a lock",
         """
         Waits for the lock under the key prefix PREFIX, runs PROGRAM with
         CONSUL_LOCK_HELD=true, and releases the lock when PROGRAM exits. PROGRAM and its
         child processes are terminated as soon as the lock is lost or cannot be
-        confirmed.
+        confirmed. SIGTERM, SIGINT and SIGQUIT stop PROGRAM and release the lock. Other
+        signals, such as SIGHUP, are passed on.
 
         With -agentless, or if the agent has that setting, the session belongs to no
         agent's node, so -http-addr may be a load balancer.
@@ -82,9 +86,11 @@ public final class Lock extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (arguments.size() < 2) {
+    boolean separated = arguments.size() > 1 && arguments.get(1).equals("--");
+    List<String> words = arguments.stream().skip(separated ? 2 : 1).toList();
+    if (words.isEmpty() || words.getFirst().isBlank()) {
       return terminal.fail("Key prefix and child command must be specified");
-    } else if (arguments.get(1).matches("--?[a-zA-Z].*")) {
+    } else if (words.getFirst().startsWith("-")) {
       return terminal.fail("PROGRAM starts with a dash, but options come before PREFIX");
     } else if (holders.number() <= 0) {
       return terminal.fail("Lock holder limit must be positive");
@@ -99,7 +105,6 @@ public final class Lock extends ClientCommand {
           () -> List.of("-agentless needs consul-kv 2.1 or later on all servers."));
     }
     String prefix = arguments.getFirst().replaceFirst("^/", "").replaceFirst("/+$", "");
-    List<String> words = arguments.subList(1, arguments.size());
     String program = String.join(" ", words);
     LockRun.Plan plan =
         new LockRun.Plan(
@@ -111,7 +116,9 @@ public final class Lock extends ClientCommand {
             monitorRetry.number(),
             passStdin.isOn(),
             childExitCode.isOn(),
-            verbose.isOn());
+            verbose.isOn(),
+            // Consul sends SIGTERM after an interrupt.
+            StopSignals.of(stopSignal, it -> it.equals(Signal.INT) ? Signal.TERM : it));
     return new LockRun(plan, new LockRequests(client, agentless.isOn()), terminal).run();
   }
 }

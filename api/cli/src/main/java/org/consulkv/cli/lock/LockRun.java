@@ -15,6 +15,7 @@ import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.process.ChildProcess;
+import org.consulkv.cli.process.SignalRelay;
 
 /// Acquires a lock, runs the program, and releases the lock.
 ///
@@ -40,7 +41,8 @@ final class LockRun {
       long retries,
       boolean passInput,
       boolean childExitCode,
-      boolean verbose) {}
+      boolean verbose,
+      SignalRelay.StopSignals stopSignals) {}
 
   private static final int CHILD_FAILED = 2;
   private static final Duration WATCH = Duration.ofSeconds(1);
@@ -65,8 +67,9 @@ final class LockRun {
         plan.limit() == 1
             ? "Setting up lock at path: " + plan.prefix() + "/.lock"
             : "Setting up semaphore (limit " + plan.limit() + ") at prefix: " + plan.prefix());
-    try (InterruptHandler interruptHandler = InterruptHandler.watch(INTERRUPT_TIMEOUT)) {
-      int status = run(interruptHandler);
+    try (InterruptHandler interruptHandler = InterruptHandler.watch(INTERRUPT_TIMEOUT);
+        SignalRelay signals = SignalRelay.start(plan.stopSignals(), interruptHandler)) {
+      int status = run(interruptHandler, signals);
       interruptHandler.exitWith(status);
       return status;
     } catch (InterruptedException e) {
@@ -75,7 +78,8 @@ final class LockRun {
     }
   }
 
-  private int run(InterruptHandler interruptHandler) throws InterruptedException {
+  private int run(InterruptHandler interruptHandler, SignalRelay signals)
+      throws InterruptedException {
     logVerbose("Attempting lock acquisition");
     LockSession session;
     kv.waitOutRefusals(new LockDeadline(plan.tryFor())::refusalWait);
@@ -88,10 +92,11 @@ final class LockRun {
     } catch (ClientError e) {
       return terminal.fail("Lock acquisition failed: " + e.text());
     }
-    return runWithLock(session, interruptHandler);
+    return runWithLock(session, interruptHandler, signals);
   }
 
-  private int runWithLock(LockSession session, InterruptHandler interruptHandler)
+  private int runWithLock(
+      LockSession session, InterruptHandler interruptHandler, SignalRelay signals)
       throws InterruptedException {
     LockContender contender =
         plan.limit() == 1
@@ -101,8 +106,8 @@ final class LockRun {
     boolean held = false;
     try {
       held = acquire(contender, interruptHandler);
-      if (held) {
-        status = runChild(contender, interruptHandler);
+      if (held && !signals.checkForStop()) {
+        status = runChild(contender, interruptHandler, signals);
       } else {
         terminal.error("Shutdown triggered or timeout during lock acquisition");
       }
@@ -145,22 +150,24 @@ final class LockRun {
     return true;
   }
 
-  private int runChild(LockContender contender, InterruptHandler interruptHandler)
+  private int runChild(
+      LockContender contender, InterruptHandler interruptHandler, SignalRelay signals)
       throws InterruptedException {
     logVerbose("Starting handler");
     Map<String, String> environment = new HashMap<>(terminal.environment());
     environment.put("CONSUL_LOCK_HELD", "true");
     try (ChildProcess child = ChildProcess.start(plan.command(), environment, plan.passInput())) {
+      signals.forwardTo(child);
       startDaemon("monitor", () -> monitor(contender));
       startDaemon("hedge", () -> hedge(contender));
-      return supervise(child, interruptHandler);
+      return supervise(child, interruptHandler, signals);
     } catch (IOException e) {
       return terminal.fail("Error executing handler: " + e.getMessage());
     }
   }
 
   /// Waits until the program ends, or stops it while no other client can have the lock.
-  private int supervise(ChildProcess child, InterruptHandler interruptHandler)
+  private int supervise(ChildProcess child, InterruptHandler interruptHandler, SignalRelay signals)
       throws InterruptedException {
     lease.await(CompletableFuture.anyOf(child.ended(), lost, interruptHandler.interrupted()));
     boolean byItself = child.ended().isDone();
@@ -172,8 +179,9 @@ final class LockRun {
       logVerbose(lockLost ? "Lock lost, killing child" : "Shutdown triggered, killing child");
       logVerbose("Terminating child pid " + child.pid());
     }
-    if (!byItself || child.wasSignalled()) {
-      child.terminate(Collections.min(List.of(ChildProcess.GRACE, lease.remaining())));
+    // Ctrl-C reaches the program too, which may end before this command notices the signal.
+    if (!byItself || child.wasSignalled() || signals.checkForStop()) {
+      signals.terminate(child, Collections.min(List.of(ChildProcess.GRACE, lease.remaining())));
     }
     String failure = child.failure();
     if (!failure.isEmpty()) {

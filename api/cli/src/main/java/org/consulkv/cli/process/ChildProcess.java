@@ -1,11 +1,8 @@
 package org.consulkv.cli.process;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,77 +16,55 @@ import org.consulkv.cli.client.RetryDelay;
 /// A program that a command runs and supervises, with all processes that it starts.
 ///
 /// They stay in this command's process group, so that they keep the terminal and its job control.
-/// Those that have lost their parent are recognized by an environment variable that is unique to
-/// this run. That requires Linux; elsewhere only descendants are found.
+/// Those that have lost their parent are recognized by their [ProcessMark]. That requires Linux;
+/// elsewhere only descendants are found. If this command is killed, a [Watchdog] stops them.
 ///
-/// Threading: one thread at a time may call [#terminate]; the other methods are thread-safe.
+/// Threading: one thread at a time may terminate it or find leftovers; the other methods are
+/// thread-safe.
 public final class ChildProcess implements AutoCloseable {
   /// The time between SIGTERM and SIGKILL.
   public static final Duration GRACE = Duration.ofSeconds(5);
 
   private static final Duration POLL = Duration.ofMillis(20);
-  private static final int SIGNALLED = 128;
 
-  /// Stops the processes if this command is killed. It reads the program's id, and then waits for a
-  /// second line; the input ends without one only if the command has died. `$1` is the marker, and
-  /// `$2` the grace period in seconds.
-  private static final String WATCHDOG =
-      """
-      trap '' HUP INT QUIT TERM
-      read -r program || exit
-      read -r closed && exit
-      marked() { grep -ls "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
-      kill -TERM $program $(marked "$1")
-      sleep "$2"
-      [ -d /proc/self ] || kill -KILL $program
-      while kill -KILL $(marked "$1"); do :; done
-      """;
+  /// Added to a signal's number in the exit status of a process that it ended.
+  static final int SIGNALLED = 128;
 
   private final Process process;
-  private final Process watchdog;
-  private final String marker;
+  private final Watchdog watchdog;
+  private final ProcessMark mark;
   private final CompletableFuture<Process> ended;
 
-  /// Includes former descendants, which may have dropped the marker and lost their parent since.
+  /// Includes former descendants, which may have dropped the mark and lost their parent since.
   private final Set<ProcessHandle> known = new HashSet<>();
 
-  private ChildProcess(Process process, Process watchdog, String marker) {
+  private ChildProcess(Process process, Watchdog watchdog, ProcessMark mark) {
     this.process = process;
     this.watchdog = watchdog;
-    this.marker = marker;
+    this.mark = mark;
     ended = process.onExit();
     known.add(process.toHandle());
   }
 
-  /// @param environment the program's environment variables, to which the marker is added
+  /// @param environment the program's environment variables, to which the mark is added
   public static ChildProcess start(
       List<String> command, Map<String, String> environment, boolean passInput) throws IOException {
     Redirect input = passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile());
     return start(ChildProcesses.builder(command, environment).redirectInput(input));
   }
 
+  /// Starts are serialized, so that no process inherits the mark of another program.
+  ///
   /// @param builder has the command, its environment and its input
-  public static ChildProcess start(ProcessBuilder builder) throws IOException {
-    // The name is unique rather than the value, so that nested commands do not replace it.
-    String name =
-        "CONSUL_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
-    String marker = name + "=1";
-
-    builder.environment().put(name, "1");
-    Process watchdog =
-        ChildProcesses.builder(
-                List.of(
-                    "/bin/sh", "-c", WATCHDOG, "consul-watchdog", marker, "" + GRACE.toSeconds()))
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.DISCARD)
-            .start();
+  public static synchronized ChildProcess start(ProcessBuilder builder) throws IOException {
+    ProcessMark mark = ProcessMark.next();
+    var watchdog = new Watchdog(mark, GRACE);
     try {
-      ChildProcess child =
-          new ChildProcess(ChildProcesses.startAttached(builder), watchdog, marker);
-      child.writeToWatchdog(Long.toString(child.pid()));
-      return child;
+      Process process = mark.start(builder);
+      watchdog.watch(process);
+      return new ChildProcess(process, watchdog, mark);
     } catch (IOException e) {
-      watchdog.destroyForcibly();
+      watchdog.dismiss();
       throw e;
     }
   }
@@ -107,12 +82,23 @@ public final class ChildProcess implements AutoCloseable {
     return ended;
   }
 
-  /// Terminates the program and then its remaining processes, and kills what is left after the
-  /// grace period. Returns when no process is left that could be killed.
+  /// Sends a signal to the program alone, unless it has ended.
+  void send(Signal signal) {
+    signal.sendTo(process.toHandle());
+  }
+
+  /// [Terminates][#terminate(Signal, Duration)] the program with SIGTERM.
   public void terminate(Duration grace) throws InterruptedException {
+    terminate(Signal.TERM, grace);
+  }
+
+  /// Sends the signal to the program, and when that has ended, SIGTERM to its remaining processes.
+  /// Kills what is left after the grace period. Returns when no process is left that could be
+  /// killed.
+  void terminate(Signal signal, Duration grace) throws InterruptedException {
     long killNanos = System.nanoTime() + grace.toNanos();
     running(); // before they lose their parent
-    process.toHandle().destroy();
+    send(signal);
     process.waitFor(grace);
     running().forEach(ProcessHandle::destroy);
     Set<ProcessHandle> killed = new HashSet<>();
@@ -143,19 +129,15 @@ public final class ChildProcess implements AutoCloseable {
   /// Returns the program's processes, except zombies, which have no command line.
   private List<ProcessHandle> running() {
     ProcessHandle.allProcesses()
-        .filter(other -> hasMarker(other) || other.parent().filter(known::contains).isPresent())
+        .filter(other -> mark.isOn(other) || other.parent().filter(known::contains).isPresent())
         .forEach(known::add);
     process.descendants().forEach(known::add);
     return known.stream().filter(one -> one.info().commandLine().isPresent()).toList();
   }
 
-  private boolean hasMarker(ProcessHandle other) {
-    try {
-      byte[] environment = Files.readAllBytes(Path.of("/proc/" + other.pid() + "/environ"));
-      return new String(environment, ISO_8859_1).contains(marker);
-    } catch (IOException _) {
-      return false; // it has ended or belongs to another user, or this is not Linux
-    }
+  /// Looks for processes that the program has left behind, as one that daemonizes does.
+  public boolean findLeftovers() {
+    return !process.isAlive() && !running().isEmpty();
   }
 
   /// Returns whether the program has ended within this time.
@@ -190,19 +172,10 @@ public final class ChildProcess implements AutoCloseable {
   /// Ends the watchdog if the program has ended; otherwise the watchdog stops the program.
   @Override
   public void close() {
-    if (!process.isAlive()) {
-      writeToWatchdog("closed");
-    }
-    watchdog.destroy(); // closes its input; it ignores the signal
-  }
-
-  private void writeToWatchdog(String line) {
-    try {
-      OutputStream input = watchdog.getOutputStream();
-      input.write((line + "\n").getBytes(ISO_8859_1));
-      input.flush();
-    } catch (IOException _) {
-      // The watchdog was killed. This command still stops the program itself.
+    if (process.isAlive()) {
+      watchdog.trigger();
+    } else {
+      watchdog.dismiss();
     }
   }
 }

@@ -5,7 +5,10 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
@@ -35,6 +38,7 @@ public final class Presence implements AutoCloseable {
   private final Duration interval;
   private final Terminal terminal;
   private final AtomicReference<@Nullable Response> open = new AtomicReference<>();
+  private final Lock opening = new ReentrantLock();
   private volatile boolean stopped;
   private boolean failing; // guarded by this object's lock
 
@@ -110,8 +114,7 @@ public final class Presence implements AutoCloseable {
   private Duration attempt() {
     try {
       heartbeat.run();
-      Response response = request.get().param("presence", "").sendOk();
-      replace(response);
+      Response response = open();
       retry = Duration.ZERO;
       succeeded();
       if (!response.header("Content-Type").contains("ndjson")) {
@@ -123,6 +126,20 @@ public final class Presence implements AutoCloseable {
       failed(e);
       retry = longer(retry);
       return retry;
+    }
+  }
+
+  private Response open() {
+    opening.lock();
+    try {
+      if (stopped) {
+        throw new ClientError("the heartbeats have ended");
+      }
+      Response response = request.get().param("presence", "").sendOk();
+      replace(response);
+      return response;
+    } finally {
+      opening.unlock();
     }
   }
 
@@ -145,15 +162,19 @@ public final class Presence implements AutoCloseable {
     }
   }
 
-  /// Ends the heartbeats, and leaves the request open.
-  public void stop() {
+  /// Ends the heartbeats, and leaves the request open. Waits briefly for a request that is being
+  /// opened, because that is a heartbeat too, and would undo a status that the caller reports next.
+  public void stop() throws InterruptedException {
     stopped = true;
+    if (opening.tryLock(LAST_RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
+      opening.unlock();
+    }
   }
 
   /// Closes the request, which makes the check critical if it still exists.
   @Override
   public void close() {
-    stop();
+    stopped = true;
     replace(null);
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.cli.services;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -16,13 +17,13 @@ import org.consulkv.cli.json.JsonObject;
 /// because that request raises the state version.
 ///
 /// Threading: guarded by its own lock, which is held during requests, so that a heartbeat cannot
-/// register the instance again after [#deregister].
+/// register the instance again after [#deregister], nor make it pass after [#reportFailure].
 public final class ServiceRegistration {
   /// More than the two seconds for which an agent waits for its servers.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// No agent removes an agentless instance before it has been critical for minutes.
-  private static final Duration DEREGISTRATION_RETRIES = Duration.ofSeconds(8);
+  private static final Duration FINAL_RETRIES = Duration.ofSeconds(8);
 
   private final Client client;
   private final JsonObject service;
@@ -35,6 +36,9 @@ public final class ServiceRegistration {
   private volatile Placement placement;
   private boolean registered;
   private boolean ended;
+
+  /// The token of the last registration, with which the agent writes the results of the checks.
+  private String registeredWith = "";
 
   /// @param service has an `ID`, and a check with the [#checkId] and this TTL
   public ServiceRegistration(Client client, JsonObject service, Duration ttl, Placement requested) {
@@ -50,47 +54,99 @@ public final class ServiceRegistration {
     return "service:" + serviceId;
   }
 
-  /// Sends the definition, with which a new instance is critical.
+  /// Sends the definition. A new instance is critical, and an existing one may keep its status.
   synchronized void register() {
     registered = false;
+    define(true);
+  }
+
+  /// @param replacesChecks whether other checks of the instance go, including its maintenance mode
+  private void define(boolean replacesChecks) {
+    String token = client.token();
     Client limited = client.withTimeout(TIMEOUT);
-    Request request =
-        limited.put("/v1/agent/service/register").param("replace-existing-checks", "true");
+    Request request = limited.put("/v1/agent/service/register");
+    request.paramIf(replacesChecks, "replace-existing-checks", "true");
     Placement actual = requested.register(limited, request, service);
     placement = actual == Placement.AGENTLESS ? actual : requested;
     registered = true;
+    registeredWith = token;
   }
 
-  /// Makes the instance passing, and registers it first if the agent does not have it.
+  /// Registers the instance as critical, whatever status a former process has left.
+  ///
+  /// @param reason the output of the check
+  synchronized void registerCritical(String reason) {
+    requireNotEnded();
+    sendCritical(reason);
+  }
+
+  /// The registration also ends the presence request, whose loss would replace the reason.
+  private void sendCritical(String reason) {
+    register();
+    update("fail", limited()).param("note", reason).sendOk().close();
+  }
+
+  /// Ends the heartbeats for good, and leaves the instance critical.
+  ///
+  /// @param failed called after each attempt that has failed
+  synchronized void reportFailure(String reason, Runnable failed) {
+    end(
+        () -> {
+          sendCritical(reason);
+          return true;
+        },
+        failed);
+  }
+
+  /// Makes the instance passing. Registers it instead if the agent does not have it, and also if
+  /// the token has changed, because the former one may be deleted soon.
   public synchronized void heartbeat() {
-    if (ended) {
-      throw new ClientError("the instance is deregistered");
-    }
+    requireNotEnded();
     if (!registered || !isKnown(pass(limited()).send())) {
       register();
+    } else if (!client.token().equals(registeredWith)) {
+      define(false);
+    }
+  }
+
+  private void requireNotEnded() {
+    if (ended) {
+      throw new ClientError("the instance has ended");
     }
   }
 
   public Request pass(Client through) {
+    return update("pass", through);
+  }
+
+  private Request update(String verb, Client through) {
     return placement.addTo(
-        through.put("/v1/agent/check/pass/" + PercentEncoding.segment(checkId(id))));
+        through.put("/v1/agent/check/" + verb + "/" + PercentEncoding.segment(checkId(id))));
   }
 
   /// Removes the instance for good. It may be repeated.
   ///
   /// @param failed called after each attempt that has failed
   public synchronized void deregister(Runnable failed) {
+    end(
+        () -> {
+          if (requested == Placement.AGENTLESS && !registered) {
+            // The agent may ignore the parameter, and have a local instance with this ID.
+            requested.requireSupport(limited());
+          }
+          return isKnown(placement.addTo(Placement.deregistration(limited(), id)).send());
+        },
+        failed);
+  }
+
+  private void end(BooleanSupplier lastRequest, Runnable failed) {
     ended = true;
     boolean _ =
         Retry.during(
-            placement == Placement.AGENTLESS ? DEREGISTRATION_RETRIES : Duration.ZERO,
+            placement == Placement.AGENTLESS ? FINAL_RETRIES : Duration.ZERO,
             () -> {
               try {
-                if (requested == Placement.AGENTLESS && !registered) {
-                  // The agent may ignore the parameter, and have a local instance with this ID.
-                  requested.requireSupport(limited());
-                }
-                return isKnown(placement.addTo(Placement.deregistration(limited(), id)).send());
+                return lastRequest.getAsBoolean();
               } catch (ClientError e) {
                 failed.run();
                 throw e;

@@ -1,25 +1,15 @@
 package org.consulkv.cli.services;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.Proxy;
-import java.net.Socket;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.consulkv.base.net.MachineName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
@@ -32,20 +22,16 @@ import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.process.ChildProcess;
-import org.consulkv.cli.process.Presence;
+import org.consulkv.cli.process.SignalRelay;
 
 /// `consul services run`.
 ///
-/// Threading: the command's thread supervises the program; another one waits for its port, and then
-/// sends the heartbeats.
+/// Threading: confined to one thread, which supervises the program.
 public final class ServicesRun extends ClientCommand {
   /// The status with which shells report a program that they cannot start.
   private static final int CANNOT_START = 127;
 
   private static final Duration MIN_TTL = Duration.ofSeconds(3);
-  private static final Duration PORT_POLL = Duration.ofMillis(50);
-  private static final Duration PORT_NOTICE = Duration.ofSeconds(10);
-  private static final int CONNECT_MILLIS = 200;
 
   /// The time for the requests to the agent after an interrupt.
   private static final Duration REQUESTS = Duration.ofSeconds(45);
@@ -62,9 +48,12 @@ public final class ServicesRun extends ClientCommand {
   private final Flag ttl =
       duration("check-ttl", "15s", "Time without heartbeats after which the instance is critical");
   private final Flag drain =
-      duration("drain", "5s", "Time between leaving discovery and SIGTERM for PROGRAM");
+      duration("drain", "5s", "Time between leaving discovery and stopping PROGRAM");
   private final Flag killAfter =
-      duration("kill-after", "30s", "Time between SIGTERM and SIGKILL for PROGRAM");
+      duration("kill-after", "30s", "Time between the stop signal and SIGKILL for PROGRAM");
+  private final Flag stopSignal = SignalRelay.StopSignals.declare(flags);
+  private final Flag deregisterAfter =
+      duration("deregister-after", "10m", "Time after which an instance that has died is removed");
   private final Flag weight =
       flags.declare("weight", FlagKind.UINT, "1", "Load balancing weight of the instance");
   private final Flag awaitPort =
@@ -107,25 +96,32 @@ public final class ServicesRun extends ClientCommand {
         agent, so -http-addr may be a load balancer. The servers then run the health
         checks: give them an address that they can reach, not localhost.
 
-        On SIGTERM the instance leaves discovery first, and PROGRAM gets the signal
-        after -drain. The exit status is that of PROGRAM; it is 127 if PROGRAM cannot
-        be started, and 1 if the agent refuses the instance.
+        On SIGTERM, SIGINT or SIGQUIT the instance leaves discovery first, and PROGRAM
+        gets that signal, or the -stop-signal, after -drain. Other signals, such as
+        SIGHUP, are passed on at once. PROGRAM must stay in the foreground.
+
+        If PROGRAM fails by itself, the instance stays critical and shows the exit
+        status. The exit status is that of PROGRAM; it is 127 if PROGRAM cannot be
+        started, and 1 if the agent refuses the instance.
         """,
         "consul services run -name=web -port=8080 -- ./web",
         "consul services run -name=api -port=9000 -http=http://localhost:9000/up -- ./api",
+        "consul services run -name=web -port=80 -stop-signal=QUIT -- nginx -g 'daemon off;'",
         "consul services run -agentless -name=web -address=10.0.0.5 -port=8080 -- ./web");
   }
 
   @Override
   protected int run(List<String> program, Client client, Terminal terminal) {
-    if (program.isEmpty()) {
+    if (program.isEmpty() || program.getFirst().isEmpty()) {
       return terminal.fail("Missing PROGRAM: write it after the options and --");
     }
     var registration =
         new ServiceRegistration(client, definition(), ttl.duration(), serviceFlags.placement());
     Duration stopTime = notNegative(drain).plus(notNegative(killAfter)).plus(REQUESTS);
     boolean awaitsPort = awaitPort.isOn() && serviceFlags.port() > 0;
-    if (awaitsPort && hosts().anyMatch(this::acceptsConnections)) {
+    var port = new ServicePort(serviceFlags.address(), (int) serviceFlags.port());
+    var stopSignals = SignalRelay.StopSignals.of(stopSignal, received -> received);
+    if (awaitsPort && port.isOpen()) {
       // Its program would fail, and take the registration of the running one with it.
       return terminal.fail(
           "Port "
@@ -137,31 +133,29 @@ public final class ServicesRun extends ClientCommand {
       terminal.error("Note: without -port, the instance is healthy at once and has no port");
     }
     try (var interrupt = InterruptHandler.watch(stopTime);
-        var presence =
-            new Presence(
-                registration::heartbeat,
-                () -> registration.pass(client),
-                ttl.duration().dividedBy(3),
-                terminal)) {
-      registerIfReachable(registration, terminal);
+        var signals = SignalRelay.start(stopSignals, interrupt);
+        var service = new SupervisedService(registration, client, ttl.duration(), terminal)) {
+      service.register();
       recordUse(client);
       warnAboutUnusedFlags(terminal);
       int status;
-      try (var child = ChildProcess.start(program, terminal.environment(), true)) {
-        Thread.ofPlatform()
-            .name("presence")
-            .daemon()
-            .start(() -> {
-              if (!awaitsPort || awaitPort(child, terminal)) {
-                presence.run();
-              }
-            });
-        CompletableFuture.anyOf(child.ended(), interrupt.interrupted()).join();
-        status = stop(child, () -> leave(registration, presence, terminal));
-      } catch (IOException e) {
-        terminal.error("Error starting the program: " + e.getMessage());
-        boolean _ = leave(registration, presence, terminal);
-        status = CANNOT_START;
+      if (signals.checkForStop()) {
+        boolean _ = service.leave();
+        status = signals.statusOfRequest();
+      } else {
+        try (var child = ChildProcess.start(program, terminal.environment(), true)) {
+          signals.forwardTo(child);
+          service.passWhenReady(awaitsPort ? port : null, child.ended());
+          CompletableFuture.anyOf(child.ended(), interrupt.interrupted()).join();
+          status =
+              signals.checkForStop()
+                  ? drainAndStop(child, service, signals)
+                  : reportExit(child, service, signals, terminal);
+        } catch (IOException e) {
+          terminal.error("Error starting the program: " + e.getMessage());
+          service.fail("The program could not be started: " + e.getMessage());
+          status = CANNOT_START;
+        }
       }
       interrupt.exitWith(status);
       return status;
@@ -171,11 +165,52 @@ public final class ServicesRun extends ClientCommand {
     }
   }
 
+  /// Leaves discovery, lets the calls to the program end, and stops it. The stop was requested, so
+  /// no exit status counts as a crash.
+  ///
+  /// @return the exit status of the program
+  private int drainAndStop(ChildProcess child, SupervisedService service, SignalRelay signals)
+      throws InterruptedException {
+    boolean left = service.leave();
+    boolean _ = child.awaitEnd(drain.duration());
+    signals.terminate(child, killAfter.duration());
+    if (!left) {
+      boolean _ = service.leave(); // an agent that has restarted may have restored it
+    }
+    return child.exitStatus();
+  }
+
+  /// Reports a program that has ended by itself, and stops its remaining processes.
+  ///
+  /// @return its exit status
+  private int reportExit(
+      ChildProcess child, SupervisedService service, SignalRelay signals, Terminal terminal)
+      throws InterruptedException {
+    int status = child.exitStatus();
+    if (status == 0) {
+      if (child.findLeftovers()) {
+        terminal.error(
+            "The program has exited, so its background processes are stopped. If it is a daemon,"
+                + " run it in the foreground");
+      }
+      return drainAndStop(child, service, signals);
+    }
+    service.fail("The program exited with " + status);
+    signals.terminate(child, killAfter.duration());
+    // A service manager may signal all processes, and the program before this command.
+    if (signals.checkForStop()) {
+      boolean _ = service.leave();
+    }
+    return status;
+  }
+
   private JsonObject definition() {
     if (!serviceFlags.hasName()) {
       throw new CommandError("Missing -name: the name under which clients discover the service");
     } else if (ttl.duration().compareTo(MIN_TTL) < 0) {
       throw new CommandError("-check-ttl must be at least " + GoDuration.format(MIN_TTL));
+    } else if (!deregisterAfter.duration().isPositive()) {
+      throw new CommandError("-deregister-after must be positive");
     } else if (serviceFlags.port() < 0 || serviceFlags.port() > 0xffff) {
       throw new CommandError("-port must be from 1 to 65535");
     } else if (weight.number() < 1 || weight.number() > 0xffff) {
@@ -200,7 +235,7 @@ public final class ServicesRun extends ClientCommand {
             .put("CheckID", checkId)
             .put("Name", "Process")
             .put("TTL", ttl.text())
-            .put("DeregisterCriticalServiceAfter", "10m"));
+            .put("DeregisterCriticalServiceAfter", deregisterAfter.text()));
     probes.forEach((type, target) -> {
       if (target.isSet()) {
         checks.add(
@@ -233,96 +268,5 @@ public final class ServicesRun extends ClientCommand {
       throw new CommandError("-" + flag.name() + " must not be negative");
     }
     return flag.duration();
-  }
-
-  /// A mistake is reported before the program starts. An agent that is down or busy does not keep
-  /// it from starting, because both may be starting at the same time.
-  private static void registerIfReachable(ServiceRegistration registration, Terminal terminal) {
-    try {
-      registration.register();
-    } catch (ClientError e) {
-      if (isMistake(e)) {
-        throw e;
-      }
-      terminal.error("Registration failed, will retry: " + e.text());
-    }
-  }
-
-  /// Status 500 is used for both invalid definitions and a cluster without a leader.
-  private static boolean isMistake(ClientError error) {
-    return error.status() == 500
-        ? !error.text().matches("(?s).*(leader|Consul servers|may have been|rpc error).*")
-        : error.status() > 0 && error.status() < 502 && !error.isRefusal();
-  }
-
-  /// Waits until the port accepts connections at the instance's address or at one of this machine.
-  ///
-  /// @return false if the program has ended
-  private boolean awaitPort(ChildProcess child, Terminal terminal) {
-    long startNanos = System.nanoTime();
-    boolean noticed = false;
-    while (!child.ended().isDone()) {
-      if (hosts().anyMatch(this::acceptsConnections)) {
-        return true;
-      }
-      if (!noticed && System.nanoTime() - startNanos > PORT_NOTICE.toNanos()) {
-        noticed = true;
-        terminal.error(
-            "The instance stays critical until the program listens on TCP port "
-                + serviceFlags.port()
-                + ". If it never does, correct -port or give -await-port=false");
-      }
-      LockSupport.parkNanos(PORT_POLL.toNanos());
-    }
-    return false;
-  }
-
-  private Stream<String> hosts() {
-    Stream<String> given = Stream.of(serviceFlags.address()).filter(it -> !it.isEmpty());
-    try {
-      return Stream.concat(
-          NetworkInterface.networkInterfaces()
-              .flatMap(NetworkInterface::inetAddresses)
-              .filter(address -> !address.isLinkLocalAddress())
-              .map(InetAddress::getHostAddress),
-          given);
-    } catch (SocketException _) {
-      return Stream.concat(Stream.of("localhost"), given); // as in a sandbox without netlink
-    }
-  }
-
-  private boolean acceptsConnections(String host) {
-    try (var socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(host, (int) serviceFlags.port()), CONNECT_MILLIS);
-      return socket.getLocalPort() != socket.getPort(); // TCP can connect a socket to itself
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  /// Leaves discovery, lets the calls to a running program end, and stops it.
-  ///
-  /// @param leave returns whether it has succeeded
-  /// @return the exit status of the program
-  private int stop(ChildProcess child, BooleanSupplier leave) throws InterruptedException {
-    boolean left = leave.getAsBoolean();
-    boolean _ = child.awaitEnd(drain.duration());
-    child.terminate(killAfter.duration());
-    if (!left) {
-      boolean _ = leave.getAsBoolean(); // an agent that has restarted may have restored it
-    }
-    return child.exitStatus();
-  }
-
-  private static boolean leave(
-      ServiceRegistration registration, Presence presence, Terminal terminal) {
-    presence.stop();
-    try (presence) {
-      registration.deregister(presence::close); // which also takes it out of discovery
-      return true;
-    } catch (ClientError e) {
-      terminal.error("Error deregistering service: " + e.text());
-      return false;
-    }
   }
 }

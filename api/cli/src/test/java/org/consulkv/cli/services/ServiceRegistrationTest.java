@@ -2,14 +2,19 @@ package org.consulkv.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ServiceRegistrationTest {
   private static final String AGENTLESS = "X-Consul-Agentless: true";
@@ -38,6 +43,25 @@ class ServiceRegistrationTest {
     registration.register();
     registration.heartbeat();
     assertThat(agent.requests()).containsExactly(DEFINITION, PASS, DEFINITION);
+  }
+
+  @Test
+  void registersANewTokenWithoutEndingTheMaintenanceMode(@TempDir Path folder) throws IOException {
+    agent.otherwise(200, "");
+    Path file = folder.resolve("token");
+    var rotating =
+        new ServiceRegistration(
+            new Client(ClientConfig.of(agent.address()))
+                .withToken(Token.inFile(file.toString(), "old")),
+            new JsonObject().put("ID", "a"),
+            Duration.ofMinutes(1),
+            Placement.DEFAULT);
+    rotating.register();
+    Files.writeString(file, "new");
+    rotating.heartbeat();
+    assertThat(agent.requests())
+        .containsExactly(DEFINITION, PASS, "PUT /v1/agent/service/register {\"ID\":\"a\"}");
+    assertThat(agent.lastHead()).contains("X-Consul-Token: new");
   }
 
   @Test

@@ -8,6 +8,7 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.json.JsonWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class ChangeWatcherTest {
         new Client(
             new ClientConfig(
                 agent.address(),
-                "",
+                Token.NONE,
                 "",
                 false,
                 true,

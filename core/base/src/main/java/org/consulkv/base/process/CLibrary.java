@@ -17,10 +17,21 @@ public final class CLibrary {
     return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
   }
 
-  /// Calls a function that returns an `int`, or whose result is not needed.
+  /// Finds a function whose arguments are integers or addresses.
   ///
   /// All calls pass six words, of which the function reads those that it declares. Java would
   /// generate code for each further signature, which delays a command.
+  public static MethodHandle function(String name) {
+    var word = ValueLayout.JAVA_LONG;
+    return function(name, FunctionDescriptor.of(word, word, word, word, word, word, word));
+  }
+
+  /// Returns the address of a function, to pass it to another one.
+  public static long address(String name) {
+    return Linker.nativeLinker().defaultLookup().findOrThrow(name).address();
+  }
+
+  /// Calls a function that returns an `int`, or whose result is not needed.
   ///
   /// @param arguments each an `Integer` or a [MemorySegment]
   @CanIgnoreReturnValue
@@ -30,10 +41,18 @@ public final class CLibrary {
       words[i] =
           arguments[i] instanceof MemorySegment memory ? memory.address() : (int) arguments[i];
     }
-    var word = ValueLayout.JAVA_LONG;
-    return (int)
-        call(
-            function(name, FunctionDescriptor.of(word, word, word, word, word, word, word)), words);
+    return (int) call(function(name), words);
+  }
+
+  /// Calls the result of [#function(String)] without allocating, for calls that are repeated.
+  public static long callWithWords(MethodHandle function, long first, long second, long third) {
+    try {
+      return (long) function.invokeExact(first, second, third, 0L, 0L, 0L);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) { // functions of the C library throw nothing
+      throw new AssertionError(e);
+    }
   }
 
   /// Calls a function that returns an integer of any size.

@@ -83,7 +83,9 @@ public final class ChildProcesses {
     List<Process> started = new ArrayList<>();
     Process _ =
         ADMISSION.start(() -> {
-          FileThreads.run(() -> started.addAll(ProcessBuilder.startPipeline(List.of(builders))));
+          FileThreads.run(() ->
+              started.addAll(
+                  OrphanReaper.exempt(() -> ProcessBuilder.startPipeline(List.of(builders)))));
           return started.getLast();
         });
     return started;
@@ -100,7 +102,9 @@ public final class ChildProcesses {
             .toList();
     return descriptors.isEmpty() && isText(builder)
         ? start(builder.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT))
-        : ADMISSION.start(() -> NativeProcess.start(builder, descriptors));
+        : ADMISSION.start(() ->
+            OrphanReaper.exempt(() -> List.of(NativeProcess.start(builder, descriptors)))
+                .getFirst());
   }
 
   private static boolean isText(ProcessBuilder builder) {

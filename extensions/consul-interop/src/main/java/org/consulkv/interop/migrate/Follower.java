@@ -15,6 +15,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FileInput;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
@@ -48,7 +49,7 @@ final class Follower {
           "/v1/acl/binding-rules");
 
   private final Client source;
-  private final String sourceToken;
+  private final Token sourceToken;
   private final Terminal terminal;
   private final Set<String> reported = new HashSet<>();
   private Client target;
@@ -61,7 +62,7 @@ final class Follower {
   /// The new cluster has all changes that the old one had at this time.
   private long currentAsOfNanos = System.nanoTime();
 
-  Follower(Client source, String sourceToken, Client target, Terminal terminal) {
+  Follower(Client source, Token sourceToken, Client target, Terminal terminal) {
     this.source = source;
     this.sourceToken = sourceToken;
     this.target = target;
@@ -110,7 +111,7 @@ final class Follower {
   /// A copy replaces the tokens of the new cluster by those of the old one.
   private void selectToken() {
     try (Response response = target.get("/v1/acl/policies").send()) {
-      if (response.status() == 403 && !sourceToken.isEmpty()) {
+      if (response.status() == 403 && !sourceToken.secret().isEmpty()) {
         target = target.withToken(sourceToken);
       }
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
@@ -80,7 +81,7 @@ final class MigrateFollow extends ClientCommand {
     if (!timeout.duration().isPositive()) {
       return terminal.fail("The -timeout must be positive");
     }
-    String token = source.token(terminal);
+    Token token = source.token(terminal);
     var follower =
         new Follower(
             source.client(from.text(), token, terminal).withTimeout(timeout.duration()),

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandError;
@@ -82,7 +83,7 @@ final class MigrateSwitch extends ClientCommand {
         && (stopCommand.isSet() || overwrite.isOn() || force.isOn() || keepKey.isOn())) {
       return terminal.fail("-back excludes -stop-command, -overwrite, -force and -keep-key");
     }
-    String token = source.token(terminal);
+    Token token = source.token(terminal);
     var ours = new NewServers(client.withTimeout(limit), token);
     JsonObject status =
         explained(
@@ -106,7 +107,7 @@ final class MigrateSwitch extends ClientCommand {
     }
   }
 
-  private int goForward(Switch steps, String mode, String token, Terminal terminal)
+  private int goForward(Switch steps, String mode, Token token, Terminal terminal)
       throws IOException {
     OptionalLong pausedNanos = OptionalLong.empty();
     if (mode.equals("serving")) {
@@ -127,7 +128,7 @@ final class MigrateSwitch extends ClientCommand {
     return steps.finish(!keepKey.isOn(), pausedNanos) ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private int goBack(NewServers ours, String token, Terminal terminal) throws IOException {
+  private int goBack(NewServers ours, Token token, Terminal terminal) throws IOException {
     var steps = new SwitchBack(ours, oldServers(token, terminal), terminal, timeout.duration());
     steps.check();
     if (dryRun.isOn()) {
@@ -142,7 +143,7 @@ final class MigrateSwitch extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private List<OldServer> oldServers(String token, Terminal terminal) {
+  private List<OldServer> oldServers(Token token, Terminal terminal) {
     if (from.text().isEmpty()) {
       throw new CommandError("Missing -from flag");
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.json.JsonObject;
 
 /// The servers of consul-kv, through the API of one of them.
@@ -14,11 +15,11 @@ import org.consulkv.cli.json.JsonObject;
 final class NewServers {
   static final String PATH = "/v1/operator/consul-clients";
 
-  private final String oldToken;
+  private final Token oldToken;
   private final Client configured;
   private Client api;
 
-  NewServers(Client api, String oldToken) {
+  NewServers(Client api, Token oldToken) {
     this.api = api;
     configured = api;
     this.oldToken = oldToken;
@@ -29,7 +30,7 @@ final class NewServers {
   void selectToken() {
     try (Response response = configured.get("/v1/acl/policies").send()) {
       api =
-          response.status() == 403 && !oldToken.isEmpty()
+          response.status() == 403 && !oldToken.secret().isEmpty()
               ? configured.withToken(oldToken)
               : configured;
     }

@@ -2,6 +2,7 @@ package org.consulkv.interop.migrate;
 
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.Advice;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Terminal;
@@ -27,13 +28,13 @@ final class SourceFlags {
         flags.string("from-tls-server-name", "NAME", "Name to expect in that agent's certificate");
   }
 
-  String token(Terminal terminal) {
+  Token token(Terminal terminal) {
     return tokenFile.isSet()
-        ? ClientFlags.fileText(tokenFile.text())
-        : terminal.environment("CONSUL_FROM_TOKEN");
+        ? Token.inFile(tokenFile.text(), ClientFlags.fileText(tokenFile.text()))
+        : Token.of(terminal.environment("CONSUL_FROM_TOKEN"));
   }
 
-  Client client(String address, String token, Terminal terminal) {
+  Client client(String address, Token token, Terminal terminal) {
     var client =
         new Client(
             new ClientConfig(

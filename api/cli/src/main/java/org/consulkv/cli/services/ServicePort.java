@@ -1,0 +1,45 @@
+package org.consulkv.cli.services;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.stream.Stream;
+
+/// The TCP port of an instance.
+///
+/// @param address that of the instance; empty for that of the node
+record ServicePort(String address, int number) {
+  private static final int CONNECT_MILLIS = 200;
+
+  /// Whether the port accepts connections at the instance's address or at one of this machine.
+  boolean isOpen() {
+    return hosts().anyMatch(this::acceptsConnections);
+  }
+
+  private Stream<String> hosts() {
+    Stream<String> given = Stream.of(address).filter(it -> !it.isEmpty());
+    try {
+      return Stream.concat(
+          NetworkInterface.networkInterfaces()
+              .flatMap(NetworkInterface::inetAddresses)
+              .filter(it -> !it.isLinkLocalAddress())
+              .map(InetAddress::getHostAddress),
+          given);
+    } catch (SocketException _) {
+      return Stream.concat(Stream.of("localhost"), given); // as in a sandbox without netlink
+    }
+  }
+
+  private boolean acceptsConnections(String host) {
+    try (var socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(host, number), CONNECT_MILLIS);
+      return socket.getLocalPort() != socket.getPort(); // TCP can connect a socket to itself
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package org.consulkv.cli.services;
+
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.process.Presence;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the registration of an instance follow the life of its program: critical while that
+/// starts, passing once it is ready, and in the end either removed, or critical with a reason.
+///
+/// Threading: confined to the command's thread. Another one waits for the port, and then keeps the
+/// presence.
+final class SupervisedService implements AutoCloseable {
+  private static final String STARTING = "The program is starting";
+  private static final Duration PORT_POLL = Duration.ofMillis(50);
+  private static final Duration PORT_NOTICE = Duration.ofSeconds(10);
+  private static final Duration RETRY = Duration.ofMillis(500);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+
+  private final ServiceRegistration registration;
+  private final Client client;
+  private final Presence presence;
+  private final Terminal terminal;
+
+  /// Whether the agent knows that the program is starting.
+  private volatile boolean announced;
+
+  SupervisedService(
+      ServiceRegistration registration, Client client, Duration ttl, Terminal terminal) {
+    this.registration = registration;
+    this.client = client;
+    this.terminal = terminal;
+    presence =
+        new Presence(
+            registration::heartbeat, () -> registration.pass(client), ttl.dividedBy(3), terminal);
+  }
+
+  /// Registers the instance as critical. An agent or cluster that is down or busy does not keep the
+  /// program from starting, because all may be starting at the same time.
+  ///
+  /// @throws ClientError for a mistake of the user
+  void register() {
+    ClientError error = announce();
+    if (error != null && error.status() == 403 && canResolveTokens()) {
+      error = announce(); // the servers may have returned only just now
+      if (error != null && error.status() == 403) {
+        throw error;
+      }
+    }
+    if (error != null && isMistake(error)) {
+      throw error;
+    } else if (error != null) {
+      terminal.error("Registration failed, will retry: " + error.text());
+    }
+  }
+
+  /// Returns the error, if it has failed.
+  private @Nullable ClientError announce() {
+    try {
+      registration.registerCritical(STARTING);
+      announced = true;
+      return null;
+    } catch (ClientError e) {
+      return e;
+    }
+  }
+
+  /// Status 500 is used for both invalid definitions and a cluster without a leader. Status 404
+  /// with an unknown check means that the instance was removed right after its registration.
+  private static boolean isMistake(ClientError error) {
+    return switch (error.status()) {
+      case 403, 429 -> false;
+      case 404, 500 ->
+          !error
+              .text()
+              .matches(
+                  "(?s).*(leader|Consul servers|may have been|rpc error|No path to datacenter"
+                      + "|Unknown check).*");
+      default -> error.status() > 0 && error.status() < 502;
+    };
+  }
+
+  /// An agent that cannot ask a server refuses a valid token just like an unknown one. In a
+  /// secondary datacenter, that server may be one of the primary.
+  private boolean canResolveTokens() {
+    Client lookups = client.forHints().withTimeout(LOOKUP_TIMEOUT);
+    try (Response leader = lookups.get("/v1/status/leader").sendOk();
+        Response token = lookups.get("/v1/acl/token/self").send()) {
+      return !leader.text().strip().equals("\"\"") && token.status() < 500;
+    } catch (ClientError e) {
+      return !e.isTransient();
+    }
+  }
+
+  /// Starts the heartbeats in the background, as soon as the port accepts connections.
+  ///
+  /// @param port null to start them at once
+  /// @param ended completes when the program has ended
+  void passWhenReady(@Nullable ServicePort port, Future<?> ended) {
+    Thread.ofPlatform()
+        .name("presence")
+        .daemon()
+        .start(() -> {
+          if (port == null || await(port, ended)) {
+            presence.run();
+          }
+        });
+  }
+
+  /// Meanwhile repeats a registration that has failed, because an agent that starts later restores
+  /// the status that the former process has left.
+  ///
+  /// @return false if the program has ended
+  private boolean await(ServicePort port, Future<?> ended) {
+    long startNanos = System.nanoTime();
+    boolean noticed = false;
+    while (!ended.isDone()) {
+      if (port.isOpen()) {
+        return true;
+      }
+      if (!noticed && System.nanoTime() - startNanos > PORT_NOTICE.toNanos()) {
+        noticed = true;
+        terminal.error(
+            "The instance stays critical until the program listens on TCP port "
+                + port.number()
+                + ". If it never does, correct -port or give -await-port=false");
+      }
+      LockSupport.parkNanos((announced || announce() == null ? PORT_POLL : RETRY).toNanos());
+    }
+    return false;
+  }
+
+  /// Removes the instance, and returns whether that has succeeded. It may be repeated.
+  boolean leave() throws InterruptedException {
+    presence.stop();
+    try (presence) {
+      registration.deregister(presence::close); // which also takes it out of discovery
+      return true;
+    } catch (ClientError e) {
+      terminal.error("Error deregistering service: " + e.text());
+      return false;
+    }
+  }
+
+  /// Leaves the instance critical, with the reason as the output of its check.
+  void fail(String reason) throws InterruptedException {
+    presence.stop();
+    try (presence) {
+      registration.reportFailure(reason, presence::close);
+    } catch (ClientError e) {
+      terminal.error("Error reporting the end of the program: " + e.text());
+    }
+  }
+
+  @Override
+  public void close() {
+    presence.close();
+  }
+}
