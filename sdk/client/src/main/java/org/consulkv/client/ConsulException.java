@@ -70,6 +70,13 @@ public final class ConsulException extends RuntimeException {
     this.retryAfter = Duration.ZERO;
   }
 
+  private ConsulException(String message, ConsulException cause) {
+    super(message, cause);
+    this.kind = cause.kind;
+    this.status = cause.status;
+    this.retryAfter = cause.retryAfter;
+  }
+
   ConsulException(int status, String call, String body) {
     this(status, call, body, HttpHeaders.of(Map.of(), (name, value) -> true));
   }
@@ -114,7 +121,7 @@ public final class ConsulException extends RuntimeException {
 
   /// Returns an error that also says what the client does about this one.
   ConsulException explained(String reaction) {
-    return new ConsulException(kind, reaction + ": " + getMessage(), this);
+    return new ConsulException(reaction + ": " + getMessage(), this);
   }
 
   boolean isThrottled() {

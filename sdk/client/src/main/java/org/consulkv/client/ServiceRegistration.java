@@ -204,10 +204,11 @@ final class ServiceRegistration implements Registration {
   /// Leaves the ID to a later process, and removes the copies that other agents may have.
   private void giveUp(ConsulException refusal) {
     task.finish();
+    registered = false;
+    replaced = true;
     agentless = false;
     deregister(LEAVE_TIMEOUT);
     holders.clear();
-    replaced = true;
     background.report(refusal.explained("no longer registering " + instance.id()));
   }
 
@@ -354,7 +355,7 @@ final class ServiceRegistration implements Registration {
   /// discovery.
   private void deregister(Duration limit) {
     registered = false;
-    if (holders.contains(currentAgent) && hasNewToken()) {
+    if (!replaced && holders.contains(currentAgent) && hasNewToken()) {
       background.cleanUp(() -> define(agents.at(currentAgent, LEAVE_TIMEOUT), "critical"));
     }
     if (agentless) {
