@@ -30,6 +30,7 @@ public final class ConsulInstances implements AutoCloseable {
         LoadBalancer.Options.DEFAULT
             .withFailureLimit(settings.failureLimit())
             .withEjectionTime(settings.ejectionTime(), settings.maxEjectionTime())
+            .withEmptyGracePeriod(settings.emptyGracePeriod())
             .withStallTime(settings.stallTime());
   }
 
@@ -70,7 +71,11 @@ public final class ConsulInstances implements AutoCloseable {
     PushedSupplier watch = watches.get(service);
     if (watch == null) {
       watch =
-          new PushedSupplier(service, listener -> services.watch(service, listener, tags(service)));
+          new PushedSupplier(
+              service,
+              listener ->
+                  services.watchCandidates(
+                      service, settings.emptyGracePeriod(), listener, tags(service)));
       watches.put(service, watch);
       for (Consumer<PushedSupplier> observer : observers) {
         observer.accept(watch);

@@ -103,6 +103,7 @@ record ConsulKvProperties(
   /// @param stallTime Time after which calls without an answer eject an instance; 0 for never.
   /// @param ejectionTime Time of the first ejection. It doubles while the instance keeps failing.
   /// @param maxEjectionTime Time of the longest ejection.
+  /// @param emptyGracePeriod Time for which the last instances get calls when none is healthy.
   record Balancing(
       @DefaultValue("true") boolean enabled,
       @DefaultValue Map<String, List<String>> tags,
@@ -110,7 +111,8 @@ record ConsulKvProperties(
       @DefaultValue({"500", "502", "503", "504"}) Set<Integer> failureStatuses,
       @DefaultValue("1s") Duration stallTime,
       @DefaultValue("5s") Duration ejectionTime,
-      @DefaultValue("1m") Duration maxEjectionTime) {}
+      @DefaultValue("1m") Duration maxEjectionTime,
+      @DefaultValue("30s") Duration emptyGracePeriod) {}
 
   /// The properties `consul-kv.discovery.*`.
   ///

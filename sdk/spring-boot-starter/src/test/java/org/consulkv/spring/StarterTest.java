@@ -83,7 +83,10 @@ class StarterTest {
   void isPassingWhileItAcceptsTrafficAndAllClientsReachIt(String type, ConsulClient consul) {
     // No heartbeat is due in this test, so each change of the status was reported at once.
     try (var shop =
-        start("spring.main.web-application-type=" + type, "consul-kv.registration.ttl=1h")) {
+        start(
+            "spring.main.web-application-type=" + type,
+            "consul-kv.registration.ttl=1h",
+            "consul-kv.load-balancer.empty-grace-period=0s")) {
       Await.until(() -> consul.services().healthy("shop").size() == 1);
       assertThat(consul.services().healthy("shop").get(0).uri("http")).isEqualTo(address(shop));
 

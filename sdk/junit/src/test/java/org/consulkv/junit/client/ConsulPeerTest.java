@@ -84,6 +84,24 @@ class ConsulPeerTest {
   }
 
   @Test
+  void anHttpCheckMustPassBesideTheHeartbeats() {
+    URI url = URI.create("http://127.0.0.1:" + port + "/v1/kv/ready");
+    var check =
+        new Registration.HttpCheck(url, Duration.ofSeconds(1), Duration.ofSeconds(5), false);
+    Registration registration =
+        client
+            .services()
+            .register(
+                ServiceInstance.of("probed", "127.0.0.1", 80),
+                Registration.Options.DEFAULT.withDrain(Duration.ZERO).withHttpCheck(check));
+    kv.put("ready", "yes");
+    Await.until(() -> client.services().healthy("probed").size() == 1);
+    kv.delete("ready");
+    Await.until(() -> client.services().healthy("probed").isEmpty());
+    assertThat(registration.isRegistered()).isTrue();
+  }
+
+  @Test
   void writesAndWatchesKeys() throws InterruptedException {
     String key = "a/ü ?";
     var seen = new LinkedBlockingQueue<String>();

@@ -70,6 +70,7 @@ public abstract class HealthAndDiscoveryCases {
     "spring.main.web-application-type=reactive",
     "spring.cloud.gateway.server.webflux.enabled=true",
     "spring.cloud.gateway.server.webflux.discovery.locator.enabled=true",
+    "consul-kv.load-balancer.empty-grace-period=1h",
     "consul-kv.load-balancer.ejection-time=1h",
     "consul-kv.load-balancer.max-ejection-time=1h"
   };
@@ -237,6 +238,20 @@ public abstract class HealthAndDiscoveryCases {
       ReactiveDiscoveryClient reactive = gateway.getBean(ReactiveDiscoveryClient.class);
       assertEquals(
           port, Objects.requireNonNull(reactive.getInstances("late").blockFirst()).getPort());
+    }
+  }
+
+  @Test
+  void aRouteOutlastsTheLossOfAllInstancesFromTheCatalog(ConsulClient consul) throws IOException {
+    int port = serve(status(200));
+    Registration lost = consul.services().register(ServiceInstance.of("lost", HOST, port), OPTIONS);
+    try (var gateway = start(GATEWAY)) {
+      awaitRoute(gateway, "lost");
+      lost.close();
+      awaitHealthy(consul, "lost", 0);
+      register(consul, "other", port);
+      awaitRoute(gateway, "other");
+      assertEquals(200, get(address(gateway) + "/lost/"));
     }
   }
 
