@@ -61,17 +61,19 @@ record CallsDuringFaults(Duration window) implements Scenario {
 
       ServerProcess agent = applications.backendAgent();
       start = awaitRecovery(applications, backends);
-      agent.terminate();
+      stop(applications, agent);
       awaitTime(applications, System.nanoTime(), AGENT_DOWNTIME);
       agent.restart();
+      applications.awaitPassing(BACKENDS);
       rows.put(": restart of the agent", count(applications, start, Call::failed));
 
       awaitRecovery(applications, backends);
-      agent.terminate();
+      stop(applications, agent);
       start = System.nanoTime();
       backends.get(1).process.destroyForcibly();
       awaitTime(applications, start, AGENT_DOWNTIME);
       agent.restart();
+      applications.awaitPassing(BACKENDS - 1);
       rows.put(": kill -9 while the agent restarts", count(applications, start, Call::failed));
       backends.get(1).start();
 
@@ -139,6 +141,12 @@ record CallsDuringFaults(Duration window) implements Scenario {
       throw new IllegalStateException("calls fail although there is no fault");
     }
     return System.nanoTime();
+  }
+
+  /// Sends SIGTERM, with which a client agent leaves the cluster. That can take many seconds.
+  private static void stop(Applications applications, ServerProcess agent) {
+    ProcessHandle.of(agent.pid()).ifPresent(ProcessHandle::destroy);
+    applications.await("the exit of the agent", () -> !agent.isAlive());
   }
 
   private static void awaitTime(Applications applications, long startNanos, Duration time) {
