@@ -98,6 +98,32 @@ class SupervisionTest {
         """);
   }
 
+  /// The old command is suspended during the change, so that it also crashes or stops before it has
+  /// learned of it.
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "agentless"})
+  void aLaterProcessTakesOverTheId(String kind) throws Exception {
+    run(
+        kind,
+        """
+        cluster; mkfifo go
+        old() {
+          $RUN -await-port=false -drain=0s -- sh -c 'echo $$ >old.pid; exec tail -f /dev/null' 2>old.log & old=$!
+          await check 'passing*'; kill -STOP $old
+          $RUN -drain=0s -- sh -c 'cat go; exec ./web' & new=$!
+          await check 'critical*starting'
+        }
+        old; kill -CONT $old; await grep -q 'was replaced' old.log
+        check 'critical*starting'
+        echo >go; await check 'passing*'
+        kill $old; status $old 143; check 'passing*'
+        kill $new; status $new 0; await unlisted
+
+        old; kill -9 $(cat old.pid); kill -CONT $old; status $old 137
+        check 'critical*starting'
+        """);
+  }
+
   @Test
   void aProgramThatDaemonizesIsStoppedWithAnExplanation() throws Exception {
     String script =

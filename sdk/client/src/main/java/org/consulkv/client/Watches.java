@@ -137,7 +137,7 @@ final class Watches {
 
   private void suspendUnused(Background.Task self) {
     long pauseNanos = SharedWatch.FOREVER_NANOS;
-    for (var entry : shared.entrySet()) {
+    for (var entry : Map.copyOf(shared).entrySet()) {
       var started = entry.getValue();
       if (started.isDone() && !started.isCompletedExceptionally()) {
         SharedWatch watch = started.join().get();

@@ -232,10 +232,10 @@ class WatchesTest {
     }
 
     private synchronized void respond(Socket socket) throws IOException {
-      String response = "HTTP/1.1 200 OK\r\nX-Consul-Index: %d\r\nContent-Length: %d\r\n\r\n%s";
-      socket
-          .getOutputStream()
-          .write(response.formatted(index, body.length(), body).getBytes(UTF_8));
+      String response =
+          "HTTP/1.1 200 OK\r\nX-Consul-Index: %d\r\nContent-Length: %d\r\n\r\n%s"
+              .formatted(index, body.length(), body);
+      socket.getOutputStream().write(response.getBytes(UTF_8));
     }
   }
 }

@@ -1,6 +1,8 @@
 package org.consulkv.cli.services;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.function.BooleanSupplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -16,6 +18,9 @@ import org.consulkv.cli.json.JsonObject;
 /// then also work on an agent without the setting. A registration asks only for what the user did,
 /// because that request raises the state version.
 ///
+/// Each request names this process by the time of its start. The agent refuses it with status 409
+/// if a later process has registered the ID.
+///
 /// Threading: guarded by its own lock, which is held during requests, so that a heartbeat cannot
 /// register the instance again after [#deregister], nor make it pass after [#reportFailure].
 public final class ServiceRegistration {
@@ -25,6 +30,10 @@ public final class ServiceRegistration {
   /// No agent removes an agentless instance before it has been critical for minutes.
   private static final Duration FINAL_RETRIES = Duration.ofSeconds(8);
 
+  private static final String REGISTRANT = "X-Consul-Registrant";
+
+  private final String registrant =
+      Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
   private final Client client;
   private final JsonObject service;
   private final String id;
@@ -34,6 +43,10 @@ public final class ServiceRegistration {
   private final Duration agentlessTimeout;
 
   private volatile Placement placement;
+
+  /// Whether the next registration is the first attempt, which replaces any other process.
+  private boolean takesOver = true;
+
   private boolean registered;
   private boolean ended;
 
@@ -64,7 +77,11 @@ public final class ServiceRegistration {
   private void define(boolean replacesChecks) {
     String token = client.token();
     Client limited = client.withTimeout(TIMEOUT);
-    Request request = limited.put("/v1/agent/service/register");
+    Request request =
+        limited
+            .put("/v1/agent/service/register")
+            .header(REGISTRANT, takesOver ? registrant + "; takeover" : registrant);
+    takesOver = false;
     request.paramIf(replacesChecks, "replace-existing-checks", "true");
     Placement actual = requested.register(limited, request, service);
     placement = actual == Placement.AGENTLESS ? actual : requested;
@@ -120,7 +137,7 @@ public final class ServiceRegistration {
   }
 
   private Request update(String verb, Client through) {
-    return placement.addTo(
+    return addressed(
         through.put("/v1/agent/check/" + verb + "/" + PercentEncoding.segment(checkId(id))));
   }
 
@@ -134,7 +151,7 @@ public final class ServiceRegistration {
             // The agent may ignore the parameter, and have a local instance with this ID.
             requested.requireSupport(limited());
           }
-          return isKnown(placement.addTo(Placement.deregistration(limited(), id)).send());
+          return isKnown(addressed(Placement.deregistration(limited(), id)).send());
         },
         failed);
   }
@@ -152,6 +169,10 @@ public final class ServiceRegistration {
                 throw e;
               }
             });
+  }
+
+  private Request addressed(Request request) {
+    return placement.addTo(request.header(REGISTRANT, registrant));
   }
 
   private Client limited() {

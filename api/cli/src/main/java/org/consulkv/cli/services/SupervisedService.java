@@ -2,6 +2,7 @@ package org.consulkv.cli.services;
 
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -11,7 +12,8 @@ import org.consulkv.cli.process.Presence;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the registration of an instance follow the life of its program: critical while that
-/// starts, passing once it is ready, and in the end either removed, or critical with a reason.
+/// starts, passing once it is ready, and in the end either removed, or critical with a reason. If a
+/// later process registers the ID, the program runs on, and the instance is left alone.
 ///
 /// Threading: confined to the command's thread. Another one waits for the port, and then keeps the
 /// presence.
@@ -26,6 +28,7 @@ final class SupervisedService implements AutoCloseable {
   private final Client client;
   private final Presence presence;
   private final Terminal terminal;
+  private final AtomicBoolean replaced = new AtomicBoolean();
 
   /// Whether the agent knows that the program is starting.
   private volatile boolean announced;
@@ -36,8 +39,7 @@ final class SupervisedService implements AutoCloseable {
     this.client = client;
     this.terminal = terminal;
     presence =
-        new Presence(
-            registration::heartbeat, () -> registration.pass(client), ttl.dividedBy(3), terminal);
+        new Presence(this::heartbeat, () -> registration.pass(client), ttl.dividedBy(3), terminal);
   }
 
   /// Registers the instance as critical. An agent or cluster that is down or busy does not keep the
@@ -63,11 +65,32 @@ final class SupervisedService implements AutoCloseable {
   private @Nullable ClientError announce() {
     try {
       registration.registerCritical(STARTING);
-      announced = true;
-      return null;
     } catch (ClientError e) {
-      return e;
+      if (!giveUpIfReplaced(e)) {
+        return e;
+      }
     }
+    announced = true;
+    return null;
+  }
+
+  private void heartbeat() {
+    try {
+      registration.heartbeat();
+    } catch (ClientError e) {
+      boolean _ = giveUpIfReplaced(e);
+      throw e;
+    }
+  }
+
+  /// Ends all requests for good if the error says that a later process has the ID.
+  private boolean giveUpIfReplaced(ClientError error) {
+    if (error.status() == 409 && replaced.compareAndSet(false, true)) {
+      presence.close();
+      terminal.error(
+          "The instance was replaced, and this program is no longer registered: " + error.text());
+    }
+    return replaced.get();
   }
 
   /// Status 500 is used for both invalid definitions and a cluster without a leader. Status 404
@@ -139,9 +162,14 @@ final class SupervisedService implements AutoCloseable {
   boolean leave() throws InterruptedException {
     presence.stop();
     try (presence) {
-      registration.deregister(presence::close); // which also takes it out of discovery
+      if (!replaced.get()) {
+        registration.deregister(presence::close); // which also takes it out of discovery
+      }
       return true;
     } catch (ClientError e) {
+      if (giveUpIfReplaced(e)) {
+        return true;
+      }
       terminal.error("Error deregistering service: " + e.text());
       return false;
     }
@@ -151,9 +179,13 @@ final class SupervisedService implements AutoCloseable {
   void fail(String reason) throws InterruptedException {
     presence.stop();
     try (presence) {
-      registration.reportFailure(reason, presence::close);
+      if (!replaced.get()) {
+        registration.reportFailure(reason, presence::close);
+      }
     } catch (ClientError e) {
-      terminal.error("Error reporting the end of the program: " + e.text());
+      if (!giveUpIfReplaced(e)) {
+        terminal.error("Error reporting the end of the program: " + e.text());
+      }
     }
   }
 
