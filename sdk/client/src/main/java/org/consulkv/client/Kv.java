@@ -447,6 +447,14 @@ public final class Kv {
     return new ConfigBinding<>(reads, source, type, listener);
   }
 
+  /// Returns the keys below several prefixes, for reads and watches that never see part of a
+  /// transaction. Does not block.
+  ///
+  /// @throws IllegalArgumentException if the list is empty, or a prefix is invalid
+  public KvPrefixes prefixes(List<String> prefixes) {
+    return new KvPrefixes(reads, prefixes);
+  }
+
   private Transport agentsFor(List<KvOperation> operations) {
     Transport agents =
         operations.stream().anyMatch(KvOperation::dependsOnAgent)

@@ -2,11 +2,6 @@ package org.consulkv.spring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.net.URI;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,13 +12,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /// The beans of the starter. Their names differ from those of Spring Cloud Consul, which may be in
 /// the same application.
@@ -37,37 +32,10 @@ import org.springframework.util.StringUtils;
   HealthGroups.Boot4.class
 })
 class ConsulKvAutoConfiguration {
-  private static final String SPRING_CLOUD = "spring.cloud.consul.";
-
-  /// Our properties override those of Spring Cloud Consul, which override the environment
-  /// variables.
   @Bean
   @ConditionalOnMissingBean
   ConsulClient consulKvClient(ConsulKvProperties properties, Environment environment) {
-    ConsulClient.Builder builder = ConsulClient.builderFromEnvironment();
-    if (!properties.addresses().isEmpty()) {
-      builder.addresses(properties.addresses());
-    } else if (springCloud(environment, "host", "port", "scheme").isPresent()) {
-      String host = springCloud(environment, "host").orElse("localhost");
-      String scheme = springCloud(environment, "scheme").orElse("http");
-      String port = springCloud(environment, "port").orElse("8500");
-      String start = host.contains("://") ? host : scheme + "://" + host;
-      builder.addresses(List.of(URI.create(start + ":" + port)));
-    }
-    if (StringUtils.hasText(properties.tokenFile())) {
-      builder.tokenFile(Path.of(properties.tokenFile()));
-    } else {
-      Optional.ofNullable(properties.token())
-          .filter(StringUtils::hasText)
-          .or(() -> springCloud(environment, "discovery.acl-token", "token", "config.acl-token"))
-          .ifPresent(builder::token);
-    }
-    Optional.ofNullable(properties.datacenter()).ifPresent(builder::datacenter);
-    Optional.ofNullable(properties.timeout()).ifPresent(builder::timeout);
-    Optional.ofNullable(properties.stateDirectory())
-        .map(Path::of)
-        .ifPresent(builder::stateDirectory);
-    return builder.build();
+    return ClientSettings.of(properties, Binder.get(environment), "discovery").builder().build();
   }
 
   @Bean
@@ -85,14 +53,6 @@ class ConsulKvAutoConfiguration {
   @Bean
   ConsulInstances consulKvInstances(ConsulClient client, ConsulKvProperties properties) {
     return new ConsulInstances(client.services(), properties.loadBalancer());
-  }
-
-  /// Returns the first of these properties of Spring Cloud Consul that has a value.
-  private static Optional<String> springCloud(Environment environment, String... names) {
-    return Stream.of(names)
-        .map(name -> environment.getProperty(SPRING_CLOUD + name, ""))
-        .filter(StringUtils::hasText)
-        .findFirst();
   }
 
   @Configuration(proxyBeanMethods = false)

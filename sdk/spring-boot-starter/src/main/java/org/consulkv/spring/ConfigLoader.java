@@ -1,0 +1,53 @@
+package org.consulkv.spring;
+
+import java.util.List;
+import org.apache.commons.logging.Log;
+import org.consulkv.client.ConsulClient;
+import org.consulkv.client.ConsulException;
+import org.consulkv.client.KvEntry;
+import org.springframework.boot.context.config.ConfigData;
+import org.springframework.boot.context.config.ConfigDataLoader;
+import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.logging.DeferredLogFactory;
+
+/// Reads the keys of an import before the application context exists. Its client ends here, so a
+/// start that fails leaves nothing running. [ConfigRefresher] follows the changes.
+final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
+  private final Log log;
+
+  ConfigLoader(DeferredLogFactory logs) {
+    log = logs.getLog(ConfigLoader.class);
+  }
+
+  @Override
+  public ConfigData load(ConfigDataLoaderContext context, ConfigImport resource) {
+    if (!resource.isEnabled) {
+      return ConfigData.EMPTY;
+    }
+    // As a profile-specific source, it also overrides files such as application-dev.yml.
+    return new ConfigData(
+        List.of(new KeysPropertySource(resource, read(resource))),
+        ConfigData.Option.PROFILE_SPECIFIC,
+        ConfigData.Option.IGNORE_IMPORTS,
+        ConfigData.Option.IGNORE_PROFILES);
+  }
+
+  private List<KvEntry> read(ConfigImport resource) {
+    try (ConsulClient client =
+        resource.client.builder().onError(error -> log.warn(error.getMessage())).build()) {
+      return client.kv().prefixes(resource.layout.prefixes()).load();
+    } catch (ConsulException e) {
+      if (!resource.isRequired) {
+        log.warn("starting without the configuration of " + resource + ": " + e.getMessage());
+        return List.of();
+      }
+      String advice =
+          e.kind() == ConsulException.Kind.DENIED
+              ? "Set consul-kv.token or consul-kv.token-file to a token that may read these keys"
+              : "Check consul-kv.addresses. To start during an outage, set"
+                  + " consul-kv.state-directory, or import optional:consul-kv:";
+      throw new IllegalStateException(
+          "cannot read the configuration of " + resource + ": " + e.getMessage() + ". " + advice, e);
+    }
+  }
+}

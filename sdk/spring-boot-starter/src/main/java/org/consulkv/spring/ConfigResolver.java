@@ -1,0 +1,116 @@
+package org.consulkv.spring;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.spring.ConfigLayout.Format;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.config.ConfigDataLocationResolver;
+import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.StringUtils;
+
+/// Resolves `consul-kv:` and `consul-kv:/folder;/other` in `spring.config.import`.
+///
+/// Neither this nor [ConfigLoader] may use the bootstrap context, whose type is in another package
+/// in Spring Boot 3 and 4.
+final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
+  static final String PREFIX = "consul-kv:";
+
+  @Override
+  public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation at) {
+    return at.hasPrefix(PREFIX);
+  }
+
+  /// Returns nothing, because the folders depend on the profiles, which are known only later.
+  @Override
+  public List<ConfigImport> resolve(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    return List.of();
+  }
+
+  @Override
+  public List<ConfigImport> resolveProfileSpecific(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+    Binder binder = context.getBinder();
+    ConsulKvProperties properties = binder.bindOrCreate("consul-kv", ConsulKvProperties.class);
+    Format format = setting(binder, "format", Bindable.of(Format.class), Format.KEY_VALUE);
+    String folders = location.getNonPrefixedValue(PREFIX);
+    List<String> contexts =
+        folders.isEmpty()
+            ? defaultContexts(binder, format, profiles.getAccepted())
+            : listedContexts(folders);
+    var layout =
+        new ConfigLayout(contexts, format, text(binder, "data-key", "data"), profiles.getAccepted());
+    return List.of(
+        new ConfigImport(
+            layout,
+            ClientSettings.of(properties, binder, "config"),
+            properties.enabled(),
+            !location.isOptional() && isOn(binder, "fail-fast"),
+            isOn(binder, "watch.enabled")));
+  }
+
+  private static List<String> defaultContexts(Binder binder, Format format, List<String> profiles) {
+    String shared = text(binder, "default-context", "application");
+    String application =
+        binder.bind("spring.application.name", String.class).orElseGet(() -> shared);
+    List<String> names =
+        Stream.of(shared, text(binder, "name", application))
+            .map(ConfigResolver::withoutSlashes)
+            .filter(StringUtils::hasText)
+            .distinct()
+            .toList();
+    String separator = format == Format.FILES ? "-" : text(binder, "profile-separator", ",");
+    List<String> single = List.of(text(binder, "prefix", "config"));
+    List<String> contexts = new ArrayList<>();
+    for (String prefix : setting(binder, "prefixes", Bindable.listOf(String.class), single)) {
+      for (String name : names) {
+        String context = withoutSlashes(withoutSlashes(prefix) + "/" + name);
+        contexts.add(context);
+        profiles.forEach(profile -> contexts.add(context + separator + profile));
+      }
+    }
+    if (contexts.isEmpty()) {
+      throw new IllegalArgumentException(
+          "consul-kv.config.prefixes is empty: name a folder, or / for the root");
+    }
+    return List.copyOf(contexts);
+  }
+
+  private static List<String> listedContexts(String folders) {
+    List<String> contexts =
+        Stream.of(folders.split(";", -1)).map(ConfigResolver::withoutSlashes).toList();
+    if (!folders.startsWith("/") || folders.startsWith("//") || contexts.contains("")) {
+      throw new IllegalArgumentException(
+          "invalid spring.config.import "
+              + PREFIX
+              + folders
+              + ": write consul-kv: or consul-kv:/FOLDER;/FOLDER, and set the agent's address in"
+              + " consul-kv.addresses");
+    }
+    return contexts;
+  }
+
+  private static String withoutSlashes(String folder) {
+    return folder.replaceAll("^/+|/+$", "");
+  }
+
+  private static boolean isOn(Binder binder, String name) {
+    return setting(binder, name, Bindable.of(Boolean.class), true);
+  }
+
+  private static String text(Binder binder, String name, String fallback) {
+    return setting(binder, name, Bindable.of(String.class), fallback);
+  }
+
+  /// Returns our property, or else that of Spring Cloud Consul with the same name.
+  private static <T> T setting(Binder binder, String name, Bindable<T> type, T fallback) {
+    return binder
+        .bind("consul-kv.config." + name, type)
+        .orElseGet(
+            () -> binder.bind("spring.cloud.consul.config." + name, type).orElseGet(() -> fallback));
+  }
+}
