@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -85,7 +84,7 @@ final class ConsulNameResolver extends NameResolver {
       if (closed) {
         started.close();
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       inContext(() -> {
         String problem = "cannot look up the service " + service + ": " + e.getMessage();
         listener.onError(Status.UNAVAILABLE.withDescription(problem).withCause(e));
@@ -108,11 +107,10 @@ final class ConsulNameResolver extends NameResolver {
             .toList();
     inContext(() -> {
       if (!addresses.isEmpty()) {
-        listener.onResult2(result(addresses, "round_robin"));
+        listener.onResult(result(addresses).build());
       } else {
         if (hadAddresses) {
-          // After an error, round_robin keeps calling the former addresses. A new policy has none.
-          listener.onResult2(result(addresses, "pick_first"));
+          dropAddresses(listener);
         }
         String tagged = tags.length == 0 ? "" : " with the tags " + List.of(tags);
         listener.onError(
@@ -123,12 +121,22 @@ final class ConsulNameResolver extends NameResolver {
     });
   }
 
-  private ResolutionResult result(List<EquivalentAddressGroup> addresses, String policy) {
-    Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of())));
-    return ResolutionResult.newBuilder()
-        .setAddressesOrError(StatusOr.fromValue(addresses))
-        .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(config))
-        .build();
+  /// After an error, a policy keeps calling its former addresses. A new one has none, and the channel
+  /// creates one whenever the name of the policy changes. The last result restores the channel's own
+  /// service config.
+  private void dropAddresses(Listener2 listener) {
+    for (String policy : List.of(DefaultPolicyProvider.ROUND_ROBIN, DefaultPolicyProvider.NAME)) {
+      Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of())));
+      ConfigOrError parsed = args.getServiceConfigParser().parseServiceConfig(config);
+      listener.onResult(result(List.of()).setServiceConfig(parsed).build());
+    }
+    listener.onResult(result(List.of()).build());
+  }
+
+  /// Has no service config, which would replace that of the channel as a whole.
+  @SuppressWarnings("deprecation") // its successor is newer than gRPC 1.63
+  private static ResolutionResult.Builder result(List<EquivalentAddressGroup> addresses) {
+    return ResolutionResult.newBuilder().setAddresses(addresses);
   }
 
   /// Runs an action in the synchronization context, unless the resolver is shut down by then.

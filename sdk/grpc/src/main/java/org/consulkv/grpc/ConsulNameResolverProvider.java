@@ -2,8 +2,10 @@ package org.consulkv.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.LoadBalancer;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import io.grpc.Status;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.util.stream.Stream;
@@ -12,10 +14,11 @@ import org.consulkv.client.Services;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves `consul-kv:///service?tag=a&tag=b` to the healthy instances with all these tags, and
-/// pushes each change to the channel. Calls are balanced round-robin.
+/// pushes each change to the channel. It needs gRPC 1.63 or later.
 ///
-/// The resolver selects that policy through a service config. For a channel to use its own
-/// `defaultServiceConfig` instead, call `disableServiceConfigLookUp()` on its builder.
+/// The channel keeps its `defaultServiceConfig`, with its retry policy and timeouts. Calls are
+/// balanced round-robin, unless that config or `defaultLoadBalancingPolicy` selects another policy.
+/// Only the config can select `pick_first`.
 ///
 /// Threading: thread-safe; the client is guarded by this object's lock.
 public final class ConsulNameResolverProvider extends NameResolverProvider {
@@ -46,6 +49,7 @@ public final class ConsulNameResolverProvider extends NameResolverProvider {
   /// Returns null for another scheme.
   ///
   /// @throws IllegalArgumentException if the target does not have the form above
+  /// @throws IllegalStateException if gRPC is too old or incomplete
   @Override
   public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
     if (!SCHEME.equals(target.getScheme())) {
@@ -65,7 +69,20 @@ public final class ConsulNameResolverProvider extends NameResolverProvider {
         Stream.of(parameters)
             .map(tag -> URLDecoder.decode(tag.substring(TAG.length()).replace("+", "%2B"), UTF_8))
             .toArray(String[]::new);
+    requireLibraries();
+    DefaultPolicyProvider.useRoundRobin(args.getSynchronizationContext());
     return new ConsulNameResolver(this::services, target.getPath().substring(1), tags, args);
+  }
+
+  /// Fails while the channel is built. An error in its synchronization context would be a panic.
+  private static void requireLibraries() {
+    boolean isRecent =
+        Stream.of(LoadBalancer.class.getMethods())
+            .filter(method -> method.getName().equals("acceptResolvedAddresses"))
+            .anyMatch(method -> method.getReturnType() == Status.class);
+    if (!isRecent) {
+      throw new IllegalStateException("consul-kv-grpc needs io.grpc:grpc-api 1.63 or later");
+    }
   }
 
   @Override

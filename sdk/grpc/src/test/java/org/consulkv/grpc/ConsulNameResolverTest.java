@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Registration;
@@ -33,8 +36,11 @@ import org.consulkv.junit.ConsulTest;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ConsulTest
 @ProcessTier
@@ -44,6 +50,22 @@ class ConsulNameResolverTest {
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName("Backend/Name")
           .build();
+
+  private static final List<Map<String, ?>> RETRY =
+      List.of(
+          Map.of(
+              "name",
+              List.of(Map.of("service", "Backend")),
+              "retryPolicy",
+              Map.of(
+                  "maxAttempts", 3.0,
+                  "initialBackoff", "0.001s",
+                  "maxBackoff", "0.001s",
+                  "backoffMultiplier", 1.0,
+                  "retryableStatusCodes", List.of("ABORTED"))));
+
+  /// The number of calls that the servers refuse before they answer again.
+  private final AtomicInteger failures = new AtomicInteger();
 
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
 
@@ -69,6 +91,41 @@ class ConsulNameResolverTest {
 
     serve(consul, "c");
     awaitAnswers(channel, "c");
+  }
+
+  @Test
+  void keepsTheRetryPolicyOfTheChannelAndStillBalances(ConsulClient consul) throws IOException {
+    ManagedChannel channel = channel(consul, "consul-kv:///web", Map.of("methodConfig", RETRY));
+    Registration a = serve(consul, "a");
+    Registration b = serve(consul, "b");
+    awaitAnswers(channel, "a", "b");
+    failures.set(2);
+    assertThat(call(channel)).isIn("a", "b");
+
+    a.close();
+    b.close();
+    awaitAnswers(channel, "UNAVAILABLE: the service web has no healthy instance");
+    serve(consul, "c");
+    awaitAnswers(channel, "c");
+    failures.set(2);
+    assertThat(call(channel)).isEqualTo("c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pick_first, 1", "round_robin, 2"})
+  void keepsThePolicyOfTheChannel(String policy, int used, ConsulClient consul) throws IOException {
+    List<Registration> both = List.of(serve(consul, "a"), serve(consul, "b"));
+    awaitAnswers(channel(consul, "consul-kv:///web"), "a", "b");
+    ManagedChannel channel =
+        channel(
+            consul,
+            "consul-kv:///web",
+            Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of()))));
+    Await.until(() -> answers(channel).size() == used);
+    assertThat(Stream.generate(() -> call(channel)).limit(100).distinct()).hasSize(used);
+
+    both.forEach(Registration::close);
+    awaitAnswers(channel, "UNAVAILABLE: the service web has no healthy instance");
   }
 
   @Test
@@ -117,11 +174,16 @@ class ConsulNameResolverTest {
   }
 
   private ManagedChannel channel(ConsulClient consul, String target) {
+    return channel(consul, target, null);
+  }
+
+  private ManagedChannel channel(
+      ConsulClient consul, String target, @Nullable Map<String, ?> serviceConfig) {
     var provider = new ConsulNameResolverProvider(consul);
     NameResolverRegistry.getDefaultRegistry().register(provider);
     cleanup.push(() -> NameResolverRegistry.getDefaultRegistry().deregister(provider));
     ManagedChannel channel =
-        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create()).build();
+        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create()).defaultServiceConfig(serviceConfig).build();
     cleanup.push(channel::shutdownNow);
     return channel;
   }
@@ -132,6 +194,10 @@ class ConsulNameResolverTest {
             .addMethod(
                 NAME,
                 ServerCalls.asyncUnaryCall((request, response) -> {
+                  if (failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+                    response.onError(Status.ABORTED.asException());
+                    return;
+                  }
                   response.onNext(name);
                   response.onCompleted();
                 }))

@@ -1,0 +1,131 @@
+package org.consulkv.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.LoadBalancer;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.LoadBalancerRegistry;
+import io.grpc.NameResolver;
+import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/// Makes round-robin the default policy of the channels that our resolver serves.
+///
+/// A resolver can select a policy only through a service config. That replaces the channel's own
+/// config as a whole, including its retry policy, and no API lets the resolver read it. Without a
+/// config, the channel asks the registry for `pick_first`, and sends all calls to one instance.
+///
+/// So this provider takes that name in the registry, once the first `consul-kv:` channel is built.
+/// Any other channel gets the very balancer that it would have got from the provider before it.
+///
+/// Threading: thread-safe; the lock of the class guards the registration.
+final class DefaultPolicyProvider extends LoadBalancerProvider {
+  static final String NAME = "pick_first";
+  static final String ROUND_ROBIN = "round_robin";
+
+  /// Our channels, each identified by its synchronization context.
+  private static final Set<SynchronizationContext> CHANNELS =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  /// Marks what round-robin passes on to its children, which may come from the registry too.
+  private static final Attributes.Key<Boolean> BALANCED = Attributes.Key.create("consul-kv");
+
+  private final LoadBalancerProvider pickFirst;
+  private final LoadBalancerProvider roundRobin;
+
+  private DefaultPolicyProvider(LoadBalancerProvider pickFirst, LoadBalancerProvider roundRobin) {
+    this.pickFirst = pickFirst;
+    this.roundRobin = roundRobin;
+  }
+
+  /// Adds a channel that has no balancer yet.
+  ///
+  /// @throws IllegalStateException if gRPC lacks one of the two policies
+  static synchronized void useRoundRobin(SynchronizationContext channel) {
+    LoadBalancerRegistry registry = LoadBalancerRegistry.getDefaultRegistry();
+    LoadBalancerProvider pickFirst = registry.getProvider(NAME);
+    LoadBalancerProvider roundRobin = registry.getProvider(ROUND_ROBIN);
+    if (pickFirst == null || roundRobin == null) {
+      throw new IllegalStateException(
+          "consul-kv-grpc needs io.grpc:grpc-core and io.grpc:grpc-util 1.63 or later");
+    }
+    if (!(pickFirst instanceof DefaultPolicyProvider)) {
+      registry.register(new DefaultPolicyProvider(pickFirst, roundRobin));
+    }
+    CHANNELS.add(channel);
+  }
+
+  @Override
+  public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
+    return CHANNELS.contains(helper.getSynchronizationContext())
+        ? new Balancer(helper)
+        : pickFirst.newLoadBalancer(helper);
+  }
+
+  @Override
+  public NameResolver.ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {
+    return pickFirst.parseLoadBalancingPolicyConfig(config);
+  }
+
+  @Override
+  public String getPolicyName() {
+    return NAME;
+  }
+
+  @Override
+  public int getPriority() {
+    return pickFirst.getPriority() + 1;
+  }
+
+  @Override
+  public boolean isAvailable() {
+    return true;
+  }
+
+  /// Balances round-robin, unless a service config asks for `pick_first`: only then does the policy
+  /// have a configuration.
+  ///
+  /// Threading: confined to the channel's synchronization context.
+  private final class Balancer extends LoadBalancer {
+    private final Helper helper;
+    private boolean isRoundRobin;
+    private LoadBalancer delegate;
+
+    Balancer(Helper helper) {
+      this.helper = helper;
+      delegate = pickFirst.newLoadBalancer(helper);
+    }
+
+    @Override
+    public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
+      boolean isDefault =
+          resolved.getLoadBalancingPolicyConfig() == null
+              && resolved.getAttributes().get(BALANCED) == null;
+      if (isDefault != isRoundRobin) {
+        isRoundRobin = isDefault;
+        delegate.shutdown();
+        delegate = (isDefault ? roundRobin : pickFirst).newLoadBalancer(helper);
+      }
+      Attributes marked = resolved.getAttributes().toBuilder().set(BALANCED, true).build();
+      return delegate.acceptResolvedAddresses(resolved.toBuilder().setAttributes(marked).build());
+    }
+
+    @Override
+    public void handleNameResolutionError(Status error) {
+      delegate.handleNameResolutionError(error);
+    }
+
+    @Override
+    public void requestConnection() {
+      delegate.requestConnection();
+    }
+
+    @Override
+    public void shutdown() {
+      delegate.shutdown();
+    }
+  }
+}
