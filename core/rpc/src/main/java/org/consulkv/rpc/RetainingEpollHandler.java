@@ -31,7 +31,8 @@ record RetainingEpollHandler(IoHandler epoll) implements IoHandler {
     /// Edge-triggered, because errors are reported even without an interest in them.
     @Override
     public long submit(IoOps events) {
-      boolean none = EpollIoOps.NONE.equals(events);
+      // Not EpollIoOps.NONE, which the Netty of an embedding application may lack.
+      boolean none = events instanceof EpollIoOps mask && mask.value() == 0;
       added |= !none;
       return epoll.submit(none && added ? EpollIoOps.EPOLLET : events);
     }

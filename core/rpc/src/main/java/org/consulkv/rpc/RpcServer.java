@@ -91,8 +91,8 @@ public final class RpcServer implements AutoCloseable {
                         channel.pipeline(), methods, tls.get(), limits, streams, streamLoops);
                   }
                 })
-            .bind(bind)
-            .awaitUninterruptibly();
+            .bind(bind);
+    SocketTransport.awaitBound(binding);
     if (!binding.isSuccess()) {
       var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       var _ = streamLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);

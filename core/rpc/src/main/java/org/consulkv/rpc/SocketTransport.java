@@ -1,6 +1,8 @@
 package org.consulkv.rpc;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -23,6 +25,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -37,6 +40,7 @@ public enum SocketTransport {
   EPOLL,
   NIO;
 
+  private static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration SELECT_TIMEOUT = Duration.ofSeconds(5);
 
   /// How long a loop runs tasks before it polls its sockets. With Netty's default, a steady flow of
@@ -107,6 +111,16 @@ public enum SocketTransport {
     return this == EPOLL
         ? new DomainSocketAddress(path.toFile())
         : UnixDomainSocketAddress.of(path);
+  }
+
+  /// Waits for the result of `bind`, and fails it after 30 s. Netty only logs an error that is thrown
+  /// while it registers the channel, such as one from jars of different versions, and then never
+  /// completes the future.
+  public static void awaitBound(ChannelFuture binding) {
+    if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())
+        && binding instanceof ChannelPromise promise) {
+      promise.tryFailure(new IOException("timed out; the log of io.netty has the reason"));
+    }
   }
 
   /// Closes a listening channel, and waits up to 5 s until the system refuses connections to it. It

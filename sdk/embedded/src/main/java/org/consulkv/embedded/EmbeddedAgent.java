@@ -53,7 +53,6 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.telemetry.log.LogControl;
 import org.consulkv.telemetry.log.LogStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// An agent in this JVM, on free ports of the loopback address. It logs through the application's
@@ -61,14 +60,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threading: thread-safe.
 public final class EmbeddedAgent implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("agent");
-
   /// Another process can take a free port before the agent binds it.
   private static final int BIND_ATTEMPTS = 3;
-
-  static {
-    initializeNettyWithoutJfr();
-  }
 
   private final RunningAgent agent;
   private final Builder builder;
@@ -89,7 +82,7 @@ public final class EmbeddedAgent implements AutoCloseable {
     var input =
         new ConfigInput(builder.directory == null, List.of(), Optional.empty(), hcl, List.of());
     LoadedConfig loaded = load(input);
-    loaded.warnings().forEach(LOG::warn);
+    loaded.warnings().forEach(LoggerFactory.getLogger("agent")::warn);
     RandomSource random = new SystemRandomSource();
     try {
       AgentIdentity identity = AgentIdentity.acquire(loaded.config(), random);
@@ -133,7 +126,7 @@ public final class EmbeddedAgent implements AutoCloseable {
   /// loader reachable after the last agent is closed. Netty reads the property that prevents this
   /// only once, so it is removed again. An application that has set it, or has already used the
   /// same Netty, keeps its events.
-  private static void initializeNettyWithoutJfr() {
+  private static synchronized void initializeNettyWithoutJfr() {
     String property = "io.netty.jfr.enabled";
     if (System.getProperties().putIfAbsent(property, "false") != null) {
       return;
@@ -343,8 +336,19 @@ public final class EmbeddedAgent implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException if the configuration is invalid
     /// @throws IllegalStateException if the agent cannot start, for example because its data
-    ///   directory is in use
+    ///   directory is in use, or a library is missing or too old
     public EmbeddedAgent start() {
+      RequiredLibraries.check(EmbeddedAgent.class.getClassLoader());
+      try {
+        initializeNettyWithoutJfr();
+        return startAndAwait();
+      } catch (RuntimeException | LinkageError e) {
+        RequiredLibraries.explainLinkageError(e);
+        throw e;
+      }
+    }
+
+    private EmbeddedAgent startAndAwait() {
       EmbeddedAgent started = bind();
       try {
         if (started.agent.config().role().canBootstrapAlone()) {

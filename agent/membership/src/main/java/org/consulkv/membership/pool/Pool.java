@@ -158,7 +158,7 @@ final class Pool implements AutoCloseable {
         GossipPool pool = sockets.pool(config, keyring, clock, randomSource, listener);
         var _ = pool.setAckPayload(RunningMember.NO_KEY);
         started.complete(pool);
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | Error e) {
         started.completeExceptionally(e);
       }
     });

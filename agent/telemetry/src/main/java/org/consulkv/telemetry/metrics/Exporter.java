@@ -113,7 +113,8 @@ class Exporter {
   }
 
   final Copy counter(String name, Tags tags) {
-    Counter counter = registry.counter(name, tags);
+    // The overload for Tags is newer than the Micrometer of some embedding applications.
+    Counter counter = Counter.builder(name).tags(tags).register(registry);
     return new Copy(counter::increment, List.of(counter));
   }
 

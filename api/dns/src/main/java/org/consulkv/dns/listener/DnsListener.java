@@ -193,7 +193,7 @@ public final class DnsListener implements AutoCloseable {
 
   private InetSocketAddress bind(String network, InetSocketAddress requested, ChannelFuture binding)
       throws IOException {
-    binding.awaitUninterruptibly();
+    SocketTransport.awaitBound(binding);
     if (!binding.isSuccess()) {
       throw new IOException(
           "listen "

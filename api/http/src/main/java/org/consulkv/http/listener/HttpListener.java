@@ -98,8 +98,8 @@ public final class HttpListener implements AutoCloseable {
             .group(loop)
             .channel(SocketTransport.best().listening())
             .childHandler(new HttpRequestDecoder())
-            .bind(InetAddress.getLoopbackAddress(), 0)
-            .awaitUninterruptibly();
+            .bind(InetAddress.getLoopbackAddress(), 0);
+    SocketTransport.awaitBound(bound);
     var _ = bound.channel().close();
     var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     // Last, because only requests need it, and Netty may initialize the flight recorder here.
@@ -188,7 +188,8 @@ public final class HttpListener implements AutoCloseable {
           .childOption(ChannelOption.TCP_NODELAY, true)
           .childOption(ChannelOption.SO_KEEPALIVE, true);
     }
-    ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
+    ChannelFuture binding = bootstrap.bind(address);
+    SocketTransport.awaitBound(binding);
     if (!binding.isSuccess()) {
       throw new IOException(
           "listen on " + listenAddress + ": " + reason(binding.cause()), binding.cause());

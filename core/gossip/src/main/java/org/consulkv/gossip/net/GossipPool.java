@@ -101,7 +101,7 @@ public final class GossipPool implements AutoCloseable {
                 .awaitUninterruptibly(2, TimeUnit.SECONDS);
     try {
       return start(config, keyring, clock, randomSource, listener, group.next(), stop);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw e;
     }
@@ -147,7 +147,7 @@ public final class GossipPool implements AutoCloseable {
           new GossipPool(config, eventLoop, releaseLoop, sockets, loop, address, snapshot);
       pool.onLoop(() -> pool.begin(receiver, randomSource)).join();
       return pool;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       if (snapshot != null) {
         snapshot.close();
       }
