@@ -7,7 +7,7 @@
   <artifactId>consul-kv-frameworks</artifactId>
   <version>2.1.0-SNAPSHOT</version>
   <name>consul-kv-frameworks</name>
-  <description>Runs the examples of docs/guides/jvm.md, and the starter on Spring Boot 3</description>
+  <description>Runs the examples of docs/guides/jvm.md, the starter on Spring Boot 3, and the resolver on gRPC 1.63</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -44,6 +44,14 @@
         <groupId>io.micronaut</groupId>
         <artifactId>micronaut-core-bom</artifactId>
         <version>4.10.15</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- The oldest version that the resolver supports. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>1.63.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -107,6 +115,26 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-validation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consulkv</groupId>
+      <artifactId>consul-kv-grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micronaut.discovery</groupId>
       <artifactId>micronaut-discovery-client</artifactId>
       <version>4.7.2</version>
@@ -167,6 +195,8 @@
             <configuration>
               <sources>
                 <source>starter</source>
+                <source>grpc</source>
+                <source>../../sdk/spring-boot-starter/src/test/java/org/consulkv/spring/portable</source>
               </sources>
             </configuration>
           </execution>
@@ -238,8 +268,25 @@
             <configuration>
               <excludes>
                 <exclude>ClientTest</exclude>
+                <exclude>OnlyStarter*</exclude>
                 <exclude>**/*$*</exclude>
               </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>only-starter</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>OnlyStarter*Test</include>
+              </includes>
+              <classpathDependencyExcludes>
+                <exclude>org.springframework.cloud:spring-cloud-consul-*</exclude>
+                <exclude>org.springframework.cloud:spring-cloud-starter*</exclude>
+              </classpathDependencyExcludes>
             </configuration>
           </execution>
           <!-- On Java 17 or 21 the agent runs as a process. older.jdk has no default: tests/run checks and passes it. -->

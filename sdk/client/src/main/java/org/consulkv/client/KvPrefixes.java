@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -130,16 +129,16 @@ public final class KvPrefixes {
   }
 
   /// A transaction cannot block, and blocking queries of several prefixes answer one after the
-  /// other. So a watch of each prefix only signals a change, and a read-only transaction then reads
-  /// all of them. The signal is cleared before that read, so no change is missed.
+  /// other. So a watch of each prefix only wakes the task, and a read-only transaction then reads
+  /// all of them. A change during that read ends the next pause at once.
   ///
-  /// Threading: confined to its task, except for the signal and for closing the watches.
+  /// Threading: confined to its task, except for closing the watches.
   private final class Follower {
-    private static final Duration IDLE = Duration.ofHours(1);
+    /// A watch can miss a key that is created and deleted at once, which the transaction has seen.
+    private static final Duration RESYNC = Duration.ofMinutes(1);
 
     private final Consumer<? super List<KvEntry>> listener;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean changed = new AtomicBoolean();
     private volatile boolean closed;
     private int started;
     private @Nullable List<KvEntry> last;
@@ -150,26 +149,14 @@ public final class KvPrefixes {
 
     void step(Background.Task self) {
       for (; started < targets.size(); started++) {
-        watches.add(reads.withoutState().watch(targets.get(started), Kv::entries, it -> signal(self)));
+        watches.add(reads.withoutState().watch(targets.get(started), Kv::entries, it -> self.wake()));
         if (closed) {
           close();
           return;
         }
       }
-      if (changed.getAndSet(false)) {
-        try {
-          report(self, current(reads.transport().timeout()));
-        } catch (RuntimeException e) {
-          changed.set(true);
-          throw e;
-        }
-      }
-      self.pause(IDLE);
-    }
-
-    private void signal(Background.Task self) {
-      changed.set(true);
-      self.wake();
+      report(self, current(reads.transport().timeout()));
+      self.pause(RESYNC);
     }
 
     private void report(Background.Task self, Snapshot next) {

@@ -34,6 +34,7 @@ class JavadocTest {
           "KvBinding",
           "KvHistory",
           "KvOperation",
+          "KvPrefixes",
           "LoadBalancer",
           "Locks",
           "PassingKeys",

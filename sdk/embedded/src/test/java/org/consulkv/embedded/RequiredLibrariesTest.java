@@ -33,6 +33,8 @@ class RequiredLibrariesTest {
           .map(Path::of)
           .toList();
 
+  @TempDir Path data;
+
   /// The build copies these versions. Netty's is that of Spring Boot 4.0.0.
   @Test
   void worksWithTheOldestVersions() throws Exception {
@@ -77,7 +79,7 @@ class RequiredLibrariesTest {
       strings = {
         "io.netty.channel.socket.nio.NioDatagramChannel",
         "org.apache.ratis.server.impl.RaftServerImpl",
-        "org.xbill.DNS.Name"
+        "io.netty.channel.ServerChannelRecvByteBufAllocator"
       })
   void anErrorDuringTheStartIsThrown(String missing) {
     assertThatThrownBy(() -> start(CLASS_PATH, missing))
@@ -104,7 +106,7 @@ class RequiredLibrariesTest {
     return requireNonNull(path.getFileName()).toString();
   }
 
-  private static void start(List<Path> classPath, String missing) throws Exception {
+  private void start(List<Path> classPath, String missing) throws Exception {
     List<URL> urls = new ArrayList<>();
     for (Path entry : classPath) {
       urls.add(entry.toUri().toURL());
@@ -120,15 +122,15 @@ class RequiredLibrariesTest {
           }
         }) {
       Thread.currentThread().setContextClassLoader(loader);
-      loader.loadClass(Application.class.getName()).getMethod("run").invoke(null);
+      loader.loadClass(Application.class.getName()).getMethod("run", Path.class).invoke(null, data);
     }
   }
 
   public static final class Application {
     private Application() {}
 
-    public static void run() throws IOException {
-      try (EmbeddedAgent agent = EmbeddedAgent.start();
+    public static void run(Path data) throws IOException {
+      try (EmbeddedAgent agent = EmbeddedAgent.builder().dataDirectory(data).start();
           InputStream body = agent.address().resolve("/v1/agent/metrics").toURL().openStream()) {
         assertThat(body).asString(UTF_8).contains("Gauges");
       }

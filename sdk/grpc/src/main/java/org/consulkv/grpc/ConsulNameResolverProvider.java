@@ -37,6 +37,7 @@ public final class ConsulNameResolverProvider extends NameResolverProvider {
   /// [ConsulClient#builderFromEnvironment()].
   public ConsulNameResolverProvider() {
     priority = LOADED_PRIORITY;
+    DefaultPolicyProvider.register();
   }
 
   /// Creates a provider that uses your client, and does not close it. Register it with
@@ -44,6 +45,7 @@ public final class ConsulNameResolverProvider extends NameResolverProvider {
   public ConsulNameResolverProvider(ConsulClient client) {
     priority = REGISTERED_PRIORITY;
     this.client = client;
+    DefaultPolicyProvider.register();
   }
 
   /// Returns null for another scheme.

@@ -18,8 +18,8 @@ import java.util.WeakHashMap;
 /// config as a whole, including its retry policy, and no API lets the resolver read it. Without a
 /// config, the channel asks the registry for `pick_first`, and sends all calls to one instance.
 ///
-/// So this provider takes that name in the registry, once the first `consul-kv:` channel is built.
-/// Any other channel gets the very balancer that it would have got from the provider before it.
+/// So this provider takes that name in the registry. Any other channel gets the very balancer that
+/// it would have got from the provider before it.
 ///
 /// Threading: thread-safe; the lock of the class guards the registration.
 final class DefaultPolicyProvider extends LoadBalancerProvider {
@@ -41,19 +41,23 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
     this.roundRobin = roundRobin;
   }
 
-  /// Adds a channel that has no balancer yet.
-  ///
-  /// @throws IllegalStateException if gRPC lacks one of the two policies
-  static synchronized void useRoundRobin(SynchronizationContext channel) {
+  /// Registers this provider, unless gRPC lacks one of the two policies. It must happen before a
+  /// channel is built, because a channel looks up its default policy before it creates its resolver.
+  static synchronized void register() {
     LoadBalancerRegistry registry = LoadBalancerRegistry.getDefaultRegistry();
     LoadBalancerProvider pickFirst = registry.getProvider(NAME);
     LoadBalancerProvider roundRobin = registry.getProvider(ROUND_ROBIN);
-    if (pickFirst == null || roundRobin == null) {
-      throw new IllegalStateException(
-          "consul-kv-grpc needs io.grpc:grpc-core and io.grpc:grpc-util 1.63 or later");
-    }
-    if (!(pickFirst instanceof DefaultPolicyProvider)) {
+    if (pickFirst != null && roundRobin != null && !(pickFirst instanceof DefaultPolicyProvider)) {
       registry.register(new DefaultPolicyProvider(pickFirst, roundRobin));
+    }
+  }
+
+  /// Adds a channel that has no balancer yet.
+  ///
+  /// @throws IllegalStateException if gRPC lacks round-robin
+  static void useRoundRobin(SynchronizationContext channel) {
+    if (LoadBalancerRegistry.getDefaultRegistry().getProvider(ROUND_ROBIN) == null) {
+      throw new IllegalStateException("consul-kv-grpc needs io.grpc:grpc-util 1.63 or later");
     }
     CHANNELS.add(channel);
   }

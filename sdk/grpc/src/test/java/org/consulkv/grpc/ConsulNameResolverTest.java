@@ -4,15 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
+import io.grpc.EquivalentAddressGroup;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusOr;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
@@ -20,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -129,6 +134,26 @@ class ConsulNameResolverTest {
   }
 
   @Test
+  void theChannelsOfOtherResolversStillUseOneAddress(ConsulClient consul) throws IOException {
+    serve(consul, "a");
+    serve(consul, "b");
+    awaitAnswers(channel(consul, "consul-kv:///web"), "a", "b");
+    List<EquivalentAddressGroup> addresses =
+        consul.services().healthy("web").stream()
+            .map(it -> new EquivalentAddressGroup(new InetSocketAddress(it.host(), it.port())))
+            .toList();
+    var other = new FixedAddresses(addresses);
+    NameResolverRegistry.getDefaultRegistry().register(other);
+    cleanup.push(() -> NameResolverRegistry.getDefaultRegistry().deregister(other));
+
+    ManagedChannel channel = channel(consul, "fixed:///web");
+
+    assertThat(Stream.generate(() -> call(channel)).limit(100).distinct())
+        .singleElement()
+        .isIn("a", "b");
+  }
+
+  @Test
   void selectsTheInstancesWithAllTags(ConsulClient consul) throws IOException {
     serve(consul, "a", "v2");
     serve(consul, "b", "v2", "c++ & more");
@@ -231,6 +256,50 @@ class ConsulNameResolverTest {
       return ClientCalls.blockingUnaryCall(channel, NAME, CallOptions.DEFAULT, "");
     } catch (StatusRuntimeException e) {
       return String.valueOf(e.getMessage());
+    }
+  }
+
+  private static final class FixedAddresses extends NameResolverProvider {
+    private final List<EquivalentAddressGroup> addresses;
+
+    FixedAddresses(List<EquivalentAddressGroup> addresses) {
+      this.addresses = addresses;
+    }
+
+    @Override
+    public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+      return new NameResolver() {
+        @Override
+        public String getServiceAuthority() {
+          return "web";
+        }
+
+        @Override
+        public void start(Listener2 listener) {
+          listener.onResult(
+              ResolutionResult.newBuilder()
+                  .setAddressesOrError(StatusOr.fromValue(addresses))
+                  .build());
+        }
+
+        @Override
+        public void shutdown() {}
+      };
+    }
+
+    @Override
+    public String getDefaultScheme() {
+      return "fixed";
+    }
+
+    @Override
+    protected boolean isAvailable() {
+      return true;
+    }
+
+    @Override
+    protected int priority() {
+      return 0;
     }
   }
 

@@ -122,7 +122,7 @@ final class ConfigRefresher
     }
     try {
       refresh(next, names);
-    } catch (RuntimeException e) {
+    } catch (Exception e) { // a listener in Kotlin can throw a checked one
       LOG.log(System.Logger.Level.DEBUG, "the refresh failed", e);
       refresh(previous, names);
       throw new Refused(ConfigValidator.describe(e) + " changed=" + names);

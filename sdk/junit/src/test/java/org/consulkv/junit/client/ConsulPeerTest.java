@@ -102,6 +102,11 @@ class ConsulPeerTest {
   }
 
   @Test
+  void watchesSeveralPrefixesAsOneState() throws InterruptedException {
+    KvPrefixesTest.assertWholeTransactions(kv);
+  }
+
+  @Test
   void writesAndWatchesKeys() throws InterruptedException {
     String key = "a/ü ?";
     var seen = new LinkedBlockingQueue<String>();

@@ -448,7 +448,7 @@ public abstract class ConfigImportScenarios {
   }
 
   /// Returns the next message of the starter that contains the text.
-  private String awaitLog(String text) throws InterruptedException {
+  protected String awaitLog(String text) throws InterruptedException {
     List<String> skipped = new ArrayList<>();
     while (true) {
       String message =
@@ -476,7 +476,7 @@ public abstract class ConfigImportScenarios {
   }
 
   /// The import is in a file, as it is in most applications, unless the arguments have one.
-  private ConfigurableApplicationContext start(String... properties) {
+  protected ConfigurableApplicationContext start(String... properties) {
     List<String> arguments = Stream.of(properties).map(it -> "--" + it).toList();
     boolean hasImport = arguments.stream().anyMatch(it -> it.contains("spring.config.import"));
     try {
