@@ -53,6 +53,7 @@ nav:
       - Health-checked keys: guides/key-health.md
   - Connect applications:
       - Java: guides/jvm.md
+      - Spring Boot configuration: guides/spring-config.md
       - Other languages: guides/languages.md
       - Integrations: guides/integrations.md
   - Deploy:

@@ -113,9 +113,9 @@ public enum SocketTransport {
         : UnixDomainSocketAddress.of(path);
   }
 
-  /// Waits for the result of `bind`, and fails it after 30 s. Netty only logs an error that is thrown
-  /// while it registers the channel, such as one from jars of different versions, and then never
-  /// completes the future.
+  /// Waits for the result of `bind`, and fails it after 30 s. Netty only logs an error that is
+  /// thrown while it registers the channel, such as one from jars of different versions, and then
+  /// never completes the future.
   public static void awaitBound(ChannelFuture binding) {
     if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())
         && binding instanceof ChannelPromise promise) {

@@ -149,7 +149,8 @@ public final class KvPrefixes {
 
     void step(Background.Task self) {
       for (; started < targets.size(); started++) {
-        watches.add(reads.withoutState().watch(targets.get(started), Kv::entries, it -> self.wake()));
+        watches.add(
+            reads.withoutState().watch(targets.get(started), Kv::entries, it -> self.wake()));
         if (closed) {
           close();
           return;

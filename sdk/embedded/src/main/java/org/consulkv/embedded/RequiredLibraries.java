@@ -45,7 +45,10 @@ final class RequiredLibraries {
               "3.25.5",
               "com.google.protobuf.CodedInputStream"),
           new Library(
-              "org.apache.ratis", "ratis-server", "3.3.0", "org.apache.ratis.server.impl.LeaderLease"),
+              "org.apache.ratis",
+              "ratis-server",
+              "3.3.0",
+              "org.apache.ratis.server.impl.LeaderLease"),
           new Library("dnsjava", "dnsjava", "3.6.0", "org.xbill.DNS.Message"),
           new Library("com.google.re2j", "re2j", "1.7", "com.google.re2j.Pattern"));
 
@@ -81,8 +84,8 @@ final class RequiredLibraries {
       throw new IllegalStateException(
           "cannot start the agent: it needs "
               + String.join(", ", problems)
-              + ". A BOM may have selected the version: with Spring Boot, override it with a property"
-              + " such as netty.version");
+              + ". A BOM may have selected the version: with Spring Boot, override it with a"
+              + " property such as netty.version");
     }
   }
 
@@ -123,6 +126,9 @@ final class RequiredLibraries {
 
   private static Library jackson(String artifact, String type) {
     return new Library(
-        "com.fasterxml.jackson.core", "jackson-" + artifact, JACKSON, "com.fasterxml.jackson." + type);
+        "com.fasterxml.jackson.core",
+        "jackson-" + artifact,
+        JACKSON,
+        "com.fasterxml.jackson." + type);
   }
 }

@@ -65,10 +65,11 @@ class RequiredLibrariesTest {
       throws IOException {
     List<Path> classPath = new ArrayList<>(CLASS_PATH);
     classPath.removeAll(without(artifact));
-    Path renamed = Files.copy(classPath.get(0), directory.resolve(artifact + "-" + version + ".jar"));
+    Path renamed =
+        Files.copy(classPath.get(0), directory.resolve(artifact + "-" + version + ".jar"));
 
-    assertThatThrownBy(() ->
-            start(Stream.concat(Stream.of(renamed), CLASS_PATH.stream()).toList(), ""))
+    assertThatThrownBy(
+            () -> start(Stream.concat(Stream.of(renamed), CLASS_PATH.stream()).toList(), ""))
         .cause()
         .hasMessageContaining("(found " + version + ")");
   }

@@ -42,7 +42,8 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
   }
 
   /// Registers this provider, unless gRPC lacks one of the two policies. It must happen before a
-  /// channel is built, because a channel looks up its default policy before it creates its resolver.
+  /// channel is built, because a channel looks up its default policy before it creates its
+  /// resolver.
   static synchronized void register() {
     LoadBalancerRegistry registry = LoadBalancerRegistry.getDefaultRegistry();
     LoadBalancerProvider pickFirst = registry.getProvider(NAME);

@@ -63,11 +63,16 @@ class ConsulNameResolverTest {
               List.of(Map.of("service", "Backend")),
               "retryPolicy",
               Map.of(
-                  "maxAttempts", 3.0,
-                  "initialBackoff", "0.001s",
-                  "maxBackoff", "0.001s",
-                  "backoffMultiplier", 1.0,
-                  "retryableStatusCodes", List.of("ABORTED"))));
+                  "maxAttempts",
+                  3.0,
+                  "initialBackoff",
+                  "0.001s",
+                  "maxBackoff",
+                  "0.001s",
+                  "backoffMultiplier",
+                  1.0,
+                  "retryableStatusCodes",
+                  List.of("ABORTED"))));
 
   /// The number of calls that the servers refuse before they answer again.
   private final AtomicInteger failures = new AtomicInteger();
@@ -208,7 +213,9 @@ class ConsulNameResolverTest {
     NameResolverRegistry.getDefaultRegistry().register(provider);
     cleanup.push(() -> NameResolverRegistry.getDefaultRegistry().deregister(provider));
     ManagedChannel channel =
-        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create()).defaultServiceConfig(serviceConfig).build();
+        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
+            .defaultServiceConfig(serviceConfig)
+            .build();
     cleanup.push(channel::shutdownNow);
     return channel;
   }

@@ -50,8 +50,8 @@ record ConfigLayout(List<String> contexts, Format format, String dataKey, List<S
 
   /// Returns the properties of each folder or document, from the lowest precedence to the highest.
   ///
-  /// @throws IllegalArgumentException if a value cannot be parsed. It names the key, and has no part
-  ///   of the value, which may be a secret
+  /// @throws IllegalArgumentException if a value cannot be parsed. It names the key, and has no
+  ///   part of the value, which may be a secret
   List<Map<String, Object>> layers(List<KvEntry> entries) {
     Map<String, KvEntry> byKey = new TreeMap<>();
     entries.forEach(entry -> byKey.put(entry.key(), entry));

@@ -47,7 +47,8 @@ final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
               : "Check consul-kv.addresses. To start during an outage, set"
                   + " consul-kv.state-directory, or import optional:consul-kv:";
       throw new IllegalStateException(
-          "cannot read the configuration of " + resource + ": " + e.getMessage() + ". " + advice, e);
+          "cannot read the configuration of " + resource + ": " + e.getMessage() + ". " + advice,
+          e);
     }
   }
 }

@@ -43,7 +43,8 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
             ? defaultContexts(binder, format, profiles.getAccepted())
             : listedContexts(folders);
     var layout =
-        new ConfigLayout(contexts, format, text(binder, "data-key", "data"), profiles.getAccepted());
+        new ConfigLayout(
+            contexts, format, text(binder, "data-key", "data"), profiles.getAccepted());
     return List.of(
         new ConfigImport(
             layout,
@@ -110,7 +111,7 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
   private static <T> T setting(Binder binder, String name, Bindable<T> type, T fallback) {
     return binder
         .bind("consul-kv.config." + name, type)
-        .orElseGet(
-            () -> binder.bind("spring.cloud.consul.config." + name, type).orElseGet(() -> fallback));
+        .orElseGet(() ->
+            binder.bind("spring.cloud.consul.config." + name, type).orElseGet(() -> fallback));
   }
 }

@@ -345,7 +345,9 @@ public abstract class ConfigImportScenarios {
         assertEquals(5, shop.getBean(Cart.class).getMaxItems());
         assertEquals("none", shop.getBean(Banner.class).text());
         kv.transaction(
-            delete(key), delete("config/application/valid"), put("config/shop/cart/max-items", "5"));
+            delete(key),
+            delete("config/application/valid"),
+            put("config/shop/cart/max-items", "5"));
       }
       kv.put("config/shop/cart/max-items", "6");
       awaitLog("configuration refreshed");
