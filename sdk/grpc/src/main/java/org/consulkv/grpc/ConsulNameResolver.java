@@ -7,6 +7,7 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -32,6 +33,7 @@ final class ConsulNameResolver extends NameResolver {
   private final Supplier<Services> services;
   private final String service;
   private final String[] tags;
+  private final Duration emptyGracePeriod;
   private final Args args;
   private final SynchronizationContext context;
   private final Executor offload;
@@ -40,10 +42,16 @@ final class ConsulNameResolver extends NameResolver {
   private Runnable lastReport = () -> {}; // guarded by this object's lock
   private boolean hadAddresses; // confined to the context
 
-  ConsulNameResolver(Supplier<Services> services, String service, String[] tags, Args args) {
+  ConsulNameResolver(
+      Supplier<Services> services,
+      String service,
+      String[] tags,
+      Duration emptyGracePeriod,
+      Args args) {
     this.services = services;
     this.service = service;
     this.tags = tags;
+    this.emptyGracePeriod = emptyGracePeriod;
     this.args = args;
     context = args.getSynchronizationContext();
     offload = requireNonNull(args.getOffloadExecutor(), "the channel has no offload executor");
@@ -79,7 +87,11 @@ final class ConsulNameResolver extends NameResolver {
 
   private void startWatch(Listener2 listener) {
     try {
-      Watch started = services.get().watch(service, healthy -> report(listener, healthy), tags);
+      Watch started =
+          services
+              .get()
+              .watchCandidates(
+                  service, emptyGracePeriod, healthy -> report(listener, healthy), tags);
       watch = started;
       if (closed) {
         started.close();

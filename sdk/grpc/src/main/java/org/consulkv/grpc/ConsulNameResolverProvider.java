@@ -2,14 +2,15 @@ package org.consulkv.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.grpc.LoadBalancer;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
+import org.consulkv.client.LoadBalancer;
 import org.consulkv.client.Services;
 import org.jspecify.annotations.Nullable;
 
@@ -31,18 +32,33 @@ public final class ConsulNameResolverProvider extends NameResolverProvider {
   private static final int REGISTERED_PRIORITY = 4;
 
   private final int priority;
+  private final Duration emptyGracePeriod;
   private @Nullable ConsulClient client;
 
   /// Creates the provider that gRPC finds by itself. At its first use, it creates a client with
   /// [ConsulClient#builderFromEnvironment()].
   public ConsulNameResolverProvider() {
     priority = LOADED_PRIORITY;
+    emptyGracePeriod = LoadBalancer.Options.DEFAULT.emptyGracePeriod();
     DefaultPolicyProvider.register();
   }
 
   /// Creates a provider that uses your client, and does not close it. Register it with
   /// `NameResolverRegistry`, where it replaces the other one.
   public ConsulNameResolverProvider(ConsulClient client) {
+    this(client, LoadBalancer.Options.DEFAULT.emptyGracePeriod());
+  }
+
+  /// Like [#ConsulNameResolverProvider(ConsulClient)], with another grace period than 30 seconds.
+  ///
+  /// @param emptyGracePeriod how long the former instances get the calls after the last healthy one
+  ///   has left; zero to fail calls at once
+  /// @throws IllegalArgumentException if the period is negative
+  public ConsulNameResolverProvider(ConsulClient client, Duration emptyGracePeriod) {
+    if (emptyGracePeriod.isNegative()) {
+      throw new IllegalArgumentException("emptyGracePeriod must not be negative");
+    }
+    this.emptyGracePeriod = emptyGracePeriod;
     priority = REGISTERED_PRIORITY;
     this.client = client;
     DefaultPolicyProvider.register();
@@ -73,13 +89,14 @@ public final class ConsulNameResolverProvider extends NameResolverProvider {
             .toArray(String[]::new);
     requireLibraries();
     DefaultPolicyProvider.useRoundRobin(args.getSynchronizationContext());
-    return new ConsulNameResolver(this::services, target.getPath().substring(1), tags, args);
+    return new ConsulNameResolver(
+        this::services, target.getPath().substring(1), tags, emptyGracePeriod, args);
   }
 
   /// Fails while the channel is built. An error in its synchronization context would be a panic.
   private static void requireLibraries() {
     boolean isRecent =
-        Stream.of(LoadBalancer.class.getMethods())
+        Stream.of(io.grpc.LoadBalancer.class.getMethods())
             .filter(method -> method.getName().equals("acceptResolvedAddresses"))
             .anyMatch(method -> method.getReturnType() == Status.class);
     if (!isRecent) {

@@ -31,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
@@ -38,6 +39,7 @@ import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.embedded.EmbeddedAgent;
 import org.consulkv.junit.ConsulTest;
+import org.consulkv.junit.TestConsul;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -78,6 +80,8 @@ class ConsulNameResolverTest {
   private final AtomicInteger failures = new AtomicInteger();
 
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
+
+  private Duration emptyGracePeriod = Duration.ZERO;
 
   @AfterEach
   void cleanUp() {
@@ -159,6 +163,24 @@ class ConsulNameResolverTest {
   }
 
   @Test
+  void keepsAListThatSuddenlyBecomesEmpty(TestConsul agent) throws IOException {
+    emptyGracePeriod = Duration.ofHours(1);
+    List<RuntimeException> warnings = new CopyOnWriteArrayList<>();
+    Registration a = serve(agent.client(), "a");
+    try (var caller = ConsulClient.builder(agent.address()).onError(warnings::add).build()) {
+      ManagedChannel channel = channel(caller, "consul-kv:///web");
+      awaitAnswers(channel, "a");
+
+      a.close();
+      Await.until(() -> !warnings.isEmpty());
+      assertThat(answers(channel)).containsExactly("a");
+
+      serve(agent.client(), "b");
+      awaitAnswers(channel, "b");
+    }
+  }
+
+  @Test
   void selectsTheInstancesWithAllTags(ConsulClient consul) throws IOException {
     serve(consul, "a", "v2");
     serve(consul, "b", "v2", "c++ & more");
@@ -209,7 +231,7 @@ class ConsulNameResolverTest {
 
   private ManagedChannel channel(
       ConsulClient consul, String target, @Nullable Map<String, ?> serviceConfig) {
-    var provider = new ConsulNameResolverProvider(consul);
+    var provider = new ConsulNameResolverProvider(consul, emptyGracePeriod);
     NameResolverRegistry.getDefaultRegistry().register(provider);
     cleanup.push(() -> NameResolverRegistry.getDefaultRegistry().deregister(provider));
     ManagedChannel channel =
