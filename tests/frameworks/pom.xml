@@ -286,6 +286,8 @@
               <classpathDependencyExcludes>
                 <exclude>org.springframework.cloud:spring-cloud-consul-*</exclude>
                 <exclude>org.springframework.cloud:spring-cloud-starter*</exclude>
+                <exclude>org.springframework.cloud:spring-cloud-gateway-*</exclude>
+                <exclude>org.springframework.cloud:spring-cloud-openfeign-*</exclude>
               </classpathDependencyExcludes>
             </configuration>
           </execution>

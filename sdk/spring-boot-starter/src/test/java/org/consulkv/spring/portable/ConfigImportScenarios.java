@@ -491,7 +491,7 @@ public abstract class ConfigImportScenarios {
     var application = new SpringApplication(Shop.class);
     application.setDefaultProperties(
         Map.of(
-            "spring.config.location", "file:" + directory + "/",
+            "spring.config.additional-location", "file:" + directory + "/",
             "spring.main.web-application-type", "none",
             "spring.main.banner-mode", "off",
             "server.address", "127.0.0.1",
