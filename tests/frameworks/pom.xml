@@ -269,10 +269,16 @@
               <excludes>
                 <exclude>ClientTest</exclude>
                 <exclude>OnlyStarter*</exclude>
+                <exclude>*Grpc*</exclude>
                 <exclude>**/*$*</exclude>
               </excludes>
+              <!-- With gRPC on the class path, Gateway needs more parts of it. -->
+              <classpathDependencyExcludes>
+                <exclude>io.grpc:*</exclude>
+              </classpathDependencyExcludes>
             </configuration>
           </execution>
+          <!-- Without Spring Cloud Consul, Gateway and OpenFeign. -->
           <execution>
             <id>only-starter</id>
             <phase>integration-test</phase>
@@ -282,6 +288,7 @@
             <configuration>
               <includes>
                 <include>OnlyStarter*Test</include>
+                <include>*GrpcTest</include>
               </includes>
               <classpathDependencyExcludes>
                 <exclude>org.springframework.cloud:spring-cloud-consul-*</exclude>
