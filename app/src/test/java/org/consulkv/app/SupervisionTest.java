@@ -286,6 +286,8 @@ class SupervisionTest {
         E
         PATH=$PWD/bin:$PATH consul lock job sh job & lock=$!
         await serves; await test -e up
+        consul lock -verbose job true >waiter.log & waiter=$!
+        await grep -q Attempting waiter.log; kill -HUP $waiter; status $waiter 1
         sleep 701 & younger=$!
         kill -9 $lock
         await none nginx; await none -f '^sleep 60[123]'

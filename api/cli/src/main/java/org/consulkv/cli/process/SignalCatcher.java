@@ -1,7 +1,5 @@
 package org.consulkv.cli.process;
 
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
@@ -25,7 +23,7 @@ import org.consulkv.base.process.CLibrary;
 final class SignalCatcher implements AutoCloseable {
   private static final long SIG_IGN = 1;
 
-  /// More than `struct sigaction` needs. Its first field is the handler.
+  /// More than `struct sigaction` needs.
   private static final int ACTION_BYTES = 256;
 
   private final MethodHandle signal = CLibrary.function("signal");
@@ -33,11 +31,6 @@ final class SignalCatcher implements AutoCloseable {
   private final long handler = CLibrary.address("sigignore");
   private final Arena arena = Arena.ofAuto();
   private final Map<Signal, MemorySegment> formerActions = new LinkedHashMap<>();
-
-  /// Whether this process ignores a signal that is not caught yet.
-  boolean isIgnored(Signal kind) {
-    return actionOf(kind).get(JAVA_LONG, 0) == SIG_IGN;
-  }
 
   /// Starts to catch a signal. Programs that start afterwards have its default action.
   void add(Signal kind) {

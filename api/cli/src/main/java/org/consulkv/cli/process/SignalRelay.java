@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// then, and passed on afterwards. All other signals go to the program at once, or are dropped if
 /// it has not started.
 ///
+/// SIGHUP keeps its action until the program has started. So a command that waits for a lock ends
+/// with its terminal, and under `nohup` the program inherits that the signal is ignored.
+///
 /// Threading: thread-safe; this object's lock guards its fields. A thread of its own polls.
 public final class SignalRelay implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(50);
@@ -73,8 +76,7 @@ public final class SignalRelay implements AutoCloseable {
   private synchronized void catchSignals() {
     catcher = new SignalCatcher();
     for (Signal signal : Signal.relayed()) {
-      // Under nohup, the program must inherit that SIGHUP is ignored.
-      if (!signal.equals(Signal.HUP) || !catcher.isIgnored(signal)) {
+      if (!signal.equals(Signal.HUP)) {
         catcher.add(signal);
       }
     }
