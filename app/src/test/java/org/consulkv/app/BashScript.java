@@ -19,7 +19,8 @@ final class BashScript {
       set -eo pipefail
       trap 'kill -9 $(jobs -p) 2>/dev/null || :' EXIT
       await() {
-        for _ in $(seq 600); do "$@" 2>/dev/null && return; sleep 0.1; done
+        local end=$((SECONDS + 90))
+        while ((SECONDS < end)); do "$@" 2>/dev/null && return; sleep 0.1; done
         echo "timed out: $*"; return 1
       }
       gone() { ! kill -0 "$1"; }

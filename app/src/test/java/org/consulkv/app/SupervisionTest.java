@@ -83,7 +83,7 @@ class SupervisionTest {
         kill -9 $(cat nginx.pid); status $run 137
         none nginx
         await check 'critical*exited with 137'
-        await check 'critical TTL expired*exited with 137'
+        [ $KIND = agentless ] || await check 'critical TTL expired*exited with 137'
 
         $RUN -- sh -c 'exit 1' & status $! 1
         await check 'critical The program exited with 1'

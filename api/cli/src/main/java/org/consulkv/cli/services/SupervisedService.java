@@ -48,9 +48,9 @@ final class SupervisedService implements AutoCloseable {
   /// @throws ClientError for a mistake of the user
   void register() {
     ClientError error = announce();
-    if (error != null && error.status() == 403 && canResolveTokens()) {
+    if (error != null && isDenial(error) && canResolveTokens()) {
       error = announce(); // the servers may have returned only just now
-      if (error != null && error.status() == 403) {
+      if (error != null && isDenial(error)) {
         throw error;
       }
     }
@@ -93,6 +93,10 @@ final class SupervisedService implements AutoCloseable {
     return replaced.get();
   }
 
+  private static boolean isDenial(ClientError error) {
+    return error.status() == 403 && !error.text().contains("no server can check the token");
+  }
+
   /// Status 500 is used for both invalid definitions and a cluster without a leader. Status 404
   /// with an unknown check means that the instance was removed right after its registration.
   private static boolean isMistake(ClientError error) {
@@ -108,7 +112,7 @@ final class SupervisedService implements AutoCloseable {
     };
   }
 
-  /// An agent that cannot ask a server refuses a valid token just like an unknown one. In a
+  /// Without a server, HashiCorp Consul refuses a valid token just like an unknown one. In a
   /// secondary datacenter, that server may be one of the primary.
   private boolean canResolveTokens() {
     Client lookups = client.forHints().withTimeout(LOOKUP_TIMEOUT);
