@@ -155,6 +155,10 @@ final class Deployment implements AutoCloseable {
     return new JavaClient(through, datacenter, token, folder);
   }
 
+  Path folder() {
+    return folder;
+  }
+
   Network network() {
     return network;
   }

@@ -78,6 +78,10 @@ final class Instance implements AutoCloseable {
   /// The present backend, if it uses the Java client.
   private @Nullable JavaProgram program;
 
+
+  /// Null unless its backends run under `consul services run`.
+  private @Nullable WrappedProgram wrapped;
+
   private @Nullable Witness witness;
   private volatile Token token;
   private volatile int port;
@@ -135,6 +139,8 @@ final class Instance implements AutoCloseable {
           PRESENCE_SERVICE,
           JAVA_CLIENT,
           AGENTLESS_JAVA_CLIENT,
+          COMMAND,
+          AGENTLESS_COMMAND,
           AGENTLESS_HEARTBEAT,
           AGENTLESS_PRESENCE ->
           service;
@@ -198,6 +204,9 @@ final class Instance implements AutoCloseable {
   /// No agent and no former token matters, except that only one agent knows of a lost presence. It
   /// forgets the loss when it restarts.
   private Expectation agentlessExpectation(Reachability reachability) {
+    if (wrapped != null && state == State.RUNNING && !reachability.reachesLeader(wrapped.agent())) {
+      return Expectation.EITHER; // the command has one address, and no balancer
+    }
     if (state == State.DEAD
         && witness != null
         && (!reachability.reachesLeader(witness.agent())
@@ -262,8 +271,42 @@ final class Instance implements AutoCloseable {
     take(Action.REPLACE);
   }
 
+  /// The command drains for an hour after SIGTERM, and its program must end to stop it sooner.
+  private State takeWithCommand(Action action) {
+    if (wrapped == null) {
+      String address = deployment.network().testHostAddress();
+      wrapped = new WrappedProgram(id, agent == null, address, deployment.folder());
+      wrapped.useToken(secret());
+    }
+    switch (action) {
+      case HANG -> wrapped.signal("STOP");
+      case RESUME -> wrapped.signal("CONT");
+      case DRAIN, DEREGISTER -> wrapped.signal("TERM");
+      case KILL -> wrapped.crash();
+      case REPLACE, RECREATE, END_DRAIN, RECONNECT -> {
+        port = wrapped.start(destination.get().agent());
+        ports.add(port);
+      }
+    }
+    return stateAfter(action);
+  }
+
+  private static State stateAfter(Action action) {
+    return switch (action) {
+      case REPLACE, RECREATE, RESUME, END_DRAIN, RECONNECT -> State.RUNNING;
+      case HANG -> State.HUNG;
+      case DRAIN -> State.DRAINING;
+      case KILL -> State.DEAD;
+      case DEREGISTER -> State.UNREGISTERED;
+    };
+  }
+
   private void take(Action action) {
-    state = evidence() == Evidence.JAVA_CLIENT ? takeWithJava(action) : takeOverHttp(action);
+    state = switch (evidence()) {
+      case JAVA_CLIENT -> takeWithJava(action);
+      case COMMAND -> takeWithCommand(action);
+      case PROBE, HEARTBEATS, PRESENCE -> takeOverHttp(action);
+    };
     journal.add(this, "%s, port %d is %s".formatted(action, port, state));
   }
 
@@ -278,14 +321,7 @@ final class Instance implements AutoCloseable {
       case DEREGISTER, RECREATE -> program.deregister();
       case REPLACE, RECONNECT -> {}
     }
-    return switch (action) {
-      case REPLACE, RECREATE -> startJava();
-      case RESUME, END_DRAIN, RECONNECT -> State.RUNNING;
-      case HANG -> State.HUNG;
-      case DRAIN -> State.DRAINING;
-      case KILL -> State.DEAD;
-      case DEREGISTER -> State.UNREGISTERED;
-    };
+    return action == Action.REPLACE || action == Action.RECREATE ? startJava() : stateAfter(action);
   }
 
   /// An agentless program has the addresses of all agents, in place of a balancer.
@@ -463,6 +499,9 @@ final class Instance implements AutoCloseable {
     if (program != null) {
       program.useToken(secret());
     }
+    if (wrapped != null) {
+      wrapped.useToken(secret());
+    }
     deployment.deleteToken(former);
     registrationTokenDeleted = true;
     journal.add(this, "its token was rotated");
@@ -470,6 +509,9 @@ final class Instance implements AutoCloseable {
 
   @Override
   public void close() {
+    if (wrapped != null) {
+      wrapped.close();
+    }
     if (program != null) {
       program.close();
     }

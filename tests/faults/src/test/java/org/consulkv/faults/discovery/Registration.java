@@ -11,6 +11,8 @@ enum Registration {
   AGENTLESS_PRESENCE(false, Evidence.PRESENCE),
   JAVA_CLIENT(false, Evidence.JAVA_CLIENT),
   AGENTLESS_JAVA_CLIENT(false, Evidence.JAVA_CLIENT),
+  COMMAND(false, Evidence.COMMAND),
+  AGENTLESS_COMMAND(false, Evidence.COMMAND),
   PROBED_KEY(true, Evidence.PROBE),
   SERVER_PROBED_KEY(true, Evidence.PROBE),
   HEARTBEAT_KEY(true, Evidence.HEARTBEATS),
@@ -24,6 +26,8 @@ enum Registration {
     HEARTBEATS,
     /// It is a [JavaProgram].
     JAVA_CLIENT,
+    /// It is a [WrappedProgram].
+    COMMAND,
     /// It holds a request open. It sends no further heartbeats and its TTL is an hour, so neither
     /// can hide a wrong status.
     PRESENCE
@@ -44,7 +48,7 @@ enum Registration {
   /// Whether the instance belongs to no agent, so that its requests go through a [Balancer].
   boolean isAgentless() {
     return this == AGENTLESS_JAVA_CLIENT
-        || this == AGENTLESS_PROBED
+        || this == AGENTLESS_COMMAND || this == AGENTLESS_PROBED
         || this == AGENTLESS_HEARTBEAT
         || this == AGENTLESS_PRESENCE;
   }
