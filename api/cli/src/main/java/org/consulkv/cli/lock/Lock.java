@@ -1,5 +1,9 @@
 package org.consulkv.cli.lock;
 
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.io.File;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -16,6 +20,14 @@ import org.consulkv.cli.watch.ScriptHandler;
 public final class Lock extends ClientCommand {
   /// The default of `-monitor-retry`.
   static final int RETRIES = 3;
+
+  /// A name with plain or quoted arguments, and without operators.
+  private static final String SIMPLE_COMMAND =
+      "([\\w./-]++)( (?:[ \\w./=:,@%+$-]++|'[^']*+'|\"[^\"\\\\]*+\")*+)?";
+
+  /// Words of shells that may also be programs, with another behaviour.
+  private static final String BUILT_IN =
+      "cd|command|echo|false|kill|printf|pwd|read|test|time|true|type|ulimit|umask|wait";
 
   private final Flag agentless =
       flags.toggle("agentless", "Keeps the lock if the agent fails or leaves the cluster");
@@ -84,6 +96,22 @@ public final class Lock extends ClientCommand {
         "consul lock -agentless -http-addr=consul.example.com:8500 locks/cron ./cron.sh");
   }
 
+  /// Lets a single program replace the shell, which would otherwise take its signals. Bash does so
+  /// by itself, but Debian's `sh` does not.
+  private static List<String> throughShell(List<String> words, Terminal terminal) {
+    List<String> command = ScriptHandler.shellCommand(words, terminal.environment());
+    Matcher simple = Pattern.compile(SIMPLE_COMMAND).matcher(command.getLast());
+    return simple.matches() && isProgram(simple.group(1), terminal.environment("PATH"))
+        ? List.of(command.getFirst(), "-c", "exec " + command.getLast())
+        : command;
+  }
+
+  private static boolean isProgram(String name, String path) {
+    return name.contains("/")
+        || (!name.matches(BUILT_IN)
+            && Stream.of(path.split(":", -1)).anyMatch(it -> new File(it, name).isFile()));
+  }
+
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean separated = arguments.size() > 1 && arguments.get(1).equals("--");
@@ -109,7 +137,7 @@ public final class Lock extends ClientCommand {
     LockRun.Plan plan =
         new LockRun.Plan(
             prefix,
-            shell.isOn() ? ScriptHandler.shellCommand(words, terminal.environment()) : words,
+            shell.isOn() ? throughShell(words, terminal) : words,
             holders.number(),
             name.isSet() ? name.text() : "Consul lock for '" + program + "' at '" + prefix + "'",
             (limit.isSet() ? limit : timeout).duration(),
