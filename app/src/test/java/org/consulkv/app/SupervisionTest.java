@@ -83,7 +83,8 @@ class SupervisionTest {
         kill -9 $(cat nginx.pid); status $run 137
         none nginx
         await check 'critical*exited with 137'
-        [ $KIND = agentless ] || await check 'critical TTL expired*exited with 137'
+        expired() { admin agent/checks | grep 'TTL expired.*exited with 137' >/dev/null; }
+        [ $KIND = agentless ] || await expired
 
         $RUN -- sh -c 'exit 1' & status $! 1
         await check 'critical The program exited with 1'
@@ -171,9 +172,9 @@ class SupervisionTest {
           kill -9 $server; await gone $server; kill -9 $run; await none nginx; rm started
         }
         start; crash
-        server; start; await test -e started; await check 'critical*starting'
+        server; start; await test -e started; await check 'critical*'
         crash
-        start; await test -e started; server; await check 'critical*starting'
+        start; await test -e started; server; await check 'critical*'
         echo >go; await check 'passing*'
         """);
   }

@@ -53,7 +53,7 @@ public final class ServiceRegistration {
   /// The token of the last registration, with which the agent writes the results of the checks.
   private String registeredWith = "";
 
-  /// @param service has an `ID`, and a check with the [#checkId] and this TTL
+  /// @param service has an `ID`, and a first check with the [#checkId] and this TTL
   public ServiceRegistration(Client client, JsonObject service, Duration ttl, Placement requested) {
     this.client = client;
     this.service = service;
@@ -110,6 +110,9 @@ public final class ServiceRegistration {
     end(
         () -> {
           sendCritical(reason);
+          // An agent delays a new output of a check that was critical already, but no new notes.
+          service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
+          define(false);
           return true;
         },
         failed);
