@@ -78,7 +78,6 @@ final class Instance implements AutoCloseable {
   /// The present backend, if it uses the Java client.
   private @Nullable JavaProgram program;
 
-
   /// Null unless its backends run under `consul services run`.
   private @Nullable WrappedProgram wrapped;
 
@@ -302,11 +301,12 @@ final class Instance implements AutoCloseable {
   }
 
   private void take(Action action) {
-    state = switch (evidence()) {
-      case JAVA_CLIENT -> takeWithJava(action);
-      case COMMAND -> takeWithCommand(action);
-      case PROBE, HEARTBEATS, PRESENCE -> takeOverHttp(action);
-    };
+    state =
+        switch (evidence()) {
+          case JAVA_CLIENT -> takeWithJava(action);
+          case COMMAND -> takeWithCommand(action);
+          case PROBE, HEARTBEATS, PRESENCE -> takeOverHttp(action);
+        };
     journal.add(this, "%s, port %d is %s".formatted(action, port, state));
   }
 

@@ -48,7 +48,8 @@ enum Registration {
   /// Whether the instance belongs to no agent, so that its requests go through a [Balancer].
   boolean isAgentless() {
     return this == AGENTLESS_JAVA_CLIENT
-        || this == AGENTLESS_COMMAND || this == AGENTLESS_PROBED
+        || this == AGENTLESS_COMMAND
+        || this == AGENTLESS_PROBED
         || this == AGENTLESS_HEARTBEAT
         || this == AGENTLESS_PRESENCE;
   }
