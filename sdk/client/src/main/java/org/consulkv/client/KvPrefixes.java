@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The keys below several prefixes, read as one state of the store. A transaction that writes to
 /// two of the prefixes is seen as one change. The token needs no permission for other keys, and
@@ -84,7 +83,15 @@ public final class KvPrefixes {
   ///
   /// @throws IllegalStateException if the client is closed
   public Subscription watch(Consumer<? super List<KvEntry>> listener) {
-    Follower follower = new Follower(listener);
+    return watch(List.of(), listener);
+  }
+
+  /// Like [#watch(Consumer)], for a caller that already uses entries from [#load]. So not even the
+  /// first report lacks a prefix of which ACLs have hidden these keys since. Does not block.
+  ///
+  /// @throws IllegalStateException if the client is closed
+  public Subscription watch(List<KvEntry> loaded, Consumer<? super List<KvEntry>> listener) {
+    Follower follower = new Follower(List.copyOf(loaded), listener);
     return reads.background().repeat("prefixes", follower::step, follower::close);
   }
 
@@ -141,9 +148,11 @@ public final class KvPrefixes {
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
     private int started;
-    private @Nullable List<KvEntry> last;
+    private boolean hasReported;
+    private List<KvEntry> last;
 
-    Follower(Consumer<? super List<KvEntry>> listener) {
+    Follower(List<KvEntry> loaded, Consumer<? super List<KvEntry>> listener) {
+      last = loaded;
       this.listener = listener;
     }
 
@@ -161,15 +170,16 @@ public final class KvPrefixes {
     }
 
     private void report(Background.Task self, Snapshot next) {
-      if (next.entries().equals(last)) {
+      if (hasReported && next.entries().equals(last)) {
         return;
       }
       for (String prefix : prefixes) {
-        if (last != null && hasKeys(last, prefix) && !hasKeys(next.entries(), prefix)) {
+        if (hasKeys(last, prefix) && !hasKeys(next.entries(), prefix)) {
           requireReadable(prefix);
         }
       }
       last = next.entries();
+      hasReported = true;
       self.deliver(() -> {
         listener.accept(next.entries());
         Optional.ofNullable(reads.state()).ifPresent(it -> it.save(stateName, next.result()));

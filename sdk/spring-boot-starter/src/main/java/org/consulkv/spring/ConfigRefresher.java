@@ -63,7 +63,8 @@ final class ConfigRefresher
     client = started;
     List<String> prefixes =
         watched.stream().flatMap(source -> source.resource.layout.prefixes().stream()).toList();
-    started.kv().prefixes(prefixes).watch(this::changed);
+    List<KvEntry> loaded = watched.stream().flatMap(source -> source.entries.stream()).toList();
+    started.kv().prefixes(prefixes).watch(loaded, this::changed);
   }
 
   @Override

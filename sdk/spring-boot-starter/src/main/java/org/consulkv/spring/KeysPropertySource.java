@@ -19,6 +19,7 @@ import org.springframework.core.env.MapPropertySource;
 /// Threading: immutable.
 final class KeysPropertySource extends MapPropertySource {
   final ConfigImport resource;
+  final List<KvEntry> entries;
 
   /// Parses the entries that belong to the import.
   ///
@@ -26,6 +27,7 @@ final class KeysPropertySource extends MapPropertySource {
   KeysPropertySource(ConfigImport resource, List<KvEntry> entries) {
     super(resource.toString(), merge(resource.layout.layers(entries)));
     this.resource = resource;
+    this.entries = entries;
   }
 
   /// Returns the names of the properties that differ in the other source, or exist in only one.

@@ -398,7 +398,11 @@ public abstract class ConfigImportScenarios {
   void keepsItsKeysWhileItsTokenMayNotReadThem() throws Exception {
     kv.put("config/shop/cart/max-items", "5");
     try (var shop = start()) {
+      // Also if the permission is lost before the watch has read anything.
+      Lifecycle watch = shop.getBean("consulKvConfigRefresher", Lifecycle.class);
+      watch.stop();
       useNewToken(SERVICES);
+      watch.start();
       kv.put("config/shop/cart/max-items", "6");
       assertContains("config/shop/", awaitLog("may no longer read"));
       int kept = shop.getBean(Cart.class).getMaxItems();
