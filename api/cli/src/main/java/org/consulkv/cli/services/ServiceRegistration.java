@@ -97,10 +97,15 @@ public final class ServiceRegistration {
     sendCritical(reason);
   }
 
-  /// The registration also ends the presence request, whose loss would replace the reason.
+  /// The registration also ends the presence request, whose loss would replace the reason. The
+  /// reason comes last, because only then does the expiry of the TTL repeat it.
   private void sendCritical(String reason) {
     register();
-    update("fail", limited()).param("note", reason).sendOk().close();
+    fail(reason).sendOk().close();
+  }
+
+  private Request fail(String reason) {
+    return update("fail", limited()).param("note", reason);
   }
 
   /// Ends the heartbeats for good, and leaves the instance critical.
@@ -109,10 +114,10 @@ public final class ServiceRegistration {
   synchronized void reportFailure(String reason, Runnable failed) {
     end(
         () -> {
-          sendCritical(reason);
+          boolean _ = registered && isKnown(fail(reason).send());
           // An agent delays a new output of a check that was critical already, but no new notes.
           service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
-          define(false);
+          sendCritical(reason);
           return true;
         },
         failed);
