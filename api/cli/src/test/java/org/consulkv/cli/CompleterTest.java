@@ -24,7 +24,7 @@ class CompleterTest {
           'consul kv -'                        | -help
           'consul kv put -t'                   | -tcp -timeout -tls-skip-verify -ttl -tls-server-name -token -token-file
           'consul kv put --tt'                 | --ttl
-          'consul agent -node a -dev -secu'    | -secure -secure-join
+          'consul agent -node a -dev -secu'    | -secure -secure-dns-san -secure-ip-san -secure-join
           'consul maint -reason="a b" -en'     | -enable
           'consul maint -reason -en'           | ''
           'consul kv put -ttl=1'               | ''
