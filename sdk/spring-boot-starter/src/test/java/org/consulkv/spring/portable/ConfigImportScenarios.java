@@ -498,6 +498,7 @@ public abstract class ConfigImportScenarios {
             "spring.config.additional-location", "file:" + directory + "/",
             "spring.main.web-application-type", "none",
             "spring.main.banner-mode", "off",
+            "logging.level.org.consulkv.spring", "info",
             "server.address", "127.0.0.1",
             "consul-kv.addresses", consul.address().toString(),
             "consul-kv.token-file", directory.resolve("token").toString(),
