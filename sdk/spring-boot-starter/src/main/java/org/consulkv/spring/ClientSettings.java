@@ -44,6 +44,10 @@ final class ClientSettings {
     return new ClientSettings(properties, addresses, token);
   }
 
+  boolean hasStateDirectory() {
+    return properties.stateDirectory() != null;
+  }
+
   ConsulClient.Builder builder() {
     ConsulClient.Builder builder = ConsulClient.builderFromEnvironment();
     if (!addresses.isEmpty()) {

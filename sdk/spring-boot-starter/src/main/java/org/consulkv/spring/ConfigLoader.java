@@ -41,14 +41,20 @@ final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
         log.warn("starting without the configuration of " + resource + ": " + e.getMessage());
         return List.of();
       }
-      String advice =
-          e.kind() == ConsulException.Kind.DENIED
-              ? "Set consul-kv.token or consul-kv.token-file to a token that may read these keys"
-              : "Check consul-kv.addresses. To start during an outage, set"
-                  + " consul-kv.state-directory, or import optional:consul-kv:";
-      throw new IllegalStateException(
-          "cannot read the configuration of " + resource + ": " + e.getMessage() + ". " + advice,
-          e);
+      String problem = "cannot read the configuration of " + resource + ": " + e.getMessage();
+      throw new IllegalStateException(problem + ". " + advice(e, resource.client), e);
     }
+  }
+
+  private static String advice(ConsulException error, ClientSettings settings) {
+    if (error.kind() == ConsulException.Kind.DENIED) {
+      return "Set consul-kv.token or consul-kv.token-file to a token that may read these keys";
+    }
+    return "Start the agent, or check consul-kv.addresses and CONSUL_HTTP_ADDR. "
+        + (settings.hasStateDirectory()
+            ? "consul-kv.state-directory has no usable copy of these folders: it gets one when the"
+                + " application runs with an agent. To start without the keys,"
+            : "To start during an outage, set consul-kv.state-directory, or")
+        + " import optional:consul-kv:";
   }
 }

@@ -424,6 +424,13 @@ public abstract class ConfigImportScenarios {
     assertContains(advice, assertThrows(RuntimeException.class, () -> start(setting)).getMessage());
   }
 
+  @Test
+  void aFirstStartInAnOutageSaysThatNothingIsSaved() {
+    String state = "consul-kv.state-directory=" + directory.resolve("empty");
+    var failure = assertThrows(RuntimeException.class, () -> start(NO_AGENT, state));
+    assertContains("has no usable copy", failure.getMessage());
+  }
+
   @ParameterizedTest
   @CsvSource({"consul-kv.enabled=false", "spring.cloud.consul.config.fail-fast=false"})
   void needsNoAgentIfThePropertiesSaySo(String setting) {
