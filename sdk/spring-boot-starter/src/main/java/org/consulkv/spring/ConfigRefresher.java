@@ -123,7 +123,7 @@ final class ConfigRefresher
     }
     try {
       refresh(next, names);
-    } catch (Exception e) { // a listener in Kotlin can throw a checked one
+    } catch (Throwable e) { // Kotlin throws checked exceptions, and a missing class an Error
       LOG.log(System.Logger.Level.DEBUG, "the refresh failed", e);
       refresh(previous, names);
       throw new Refused(ConfigValidator.describe(e) + " changed=" + names);
