@@ -196,9 +196,8 @@ public final class LocalState implements CheckListener {
       if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
         return false;
       }
-      add(
-          check.named(ownerOf(check)),
-          false); // a saved check may have a former name of its service
+      // A saved check may have a former name of its service.
+      add(check.named(ownerOf(check)), /* restarts= */ false);
     }
     changes.checksOf(check.serviceId());
     changes.unsynced();
