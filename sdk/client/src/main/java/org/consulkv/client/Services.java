@@ -159,7 +159,9 @@ public final class Services {
   /// stale][Watch#isStale].
   ///
   /// It shares its watch with the balancers of the service, and blocks for the first read if that
-  /// is not running. In an outage, the last list remains valid.
+  /// is not running. In an outage, the last list remains valid. While you keep a reference to a
+  /// closed watch, a new one of the service blocks for at most 1.5 seconds, and in an outage starts
+  /// with the last instances.
   ///
   /// @param emptyGracePeriod zero to report an empty list at once
   /// @throws ConsulException if the first read fails, and no state directory has the instances

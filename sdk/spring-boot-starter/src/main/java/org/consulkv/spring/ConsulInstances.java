@@ -31,13 +31,14 @@ public final class ConsulInstances implements AutoCloseable {
             .withFailureLimit(settings.failureLimit())
             .withEjectionTime(settings.ejectionTime(), settings.maxEjectionTime())
             .withEmptyGracePeriod(settings.emptyGracePeriod())
-            .withStallTime(settings.stallTime());
+            .withStallTime(settings.stallTime())
+            .withIdleTimeout(settings.idleTimeout());
   }
 
   /// Returns the supplier to pass to `withBase` of Spring's builder. Changes are pushed to it, so
   /// add no `withCaching`. Its flux emits the current instances and each change, and does not
   /// complete. The lists for a request omit ejected instances. It does not fall back to other
-  /// discovery clients.
+  /// discovery clients. Its watch stops when the flux has had no subscriber for the idle timeout.
   ///
   /// Does not block. In an outage, the last known instances remain; if there are none, the flux
   /// fails with a `ConsulException`.
@@ -73,6 +74,7 @@ public final class ConsulInstances implements AutoCloseable {
       watch =
           new PushedSupplier(
               service,
+              options.idleTimeout(),
               listener ->
                   services.watchCandidates(
                       service, settings.emptyGracePeriod(), listener, tags(service)));

@@ -104,6 +104,7 @@ record ConsulKvProperties(
   /// @param ejectionTime Time of the first ejection. It doubles while the instance keeps failing.
   /// @param maxEjectionTime Time of the longest ejection.
   /// @param emptyGracePeriod Time for which the last instances get calls when none is healthy.
+  /// @param idleTimeout Time without a call after which the watch of a service stops; 0 for never.
   record Balancing(
       @DefaultValue("true") boolean enabled,
       @DefaultValue Map<String, List<String>> tags,
@@ -112,7 +113,8 @@ record ConsulKvProperties(
       @DefaultValue("1s") Duration stallTime,
       @DefaultValue("5s") Duration ejectionTime,
       @DefaultValue("1m") Duration maxEjectionTime,
-      @DefaultValue("30s") Duration emptyGracePeriod) {}
+      @DefaultValue("30s") Duration emptyGracePeriod,
+      @DefaultValue("1m") Duration idleTimeout) {}
 
   /// The properties `consul-kv.discovery.*`.
   ///

@@ -26,7 +26,11 @@ import reactor.core.scheduler.Schedulers;
 /// and the next call tries again. A watch that has started reconnects by itself, and the last list
 /// stays.
 ///
-/// Threading: thread-safe. Only the watch emits, one list at a time.
+/// Each watch holds a connection, so it is closed after the idle timeout without a subscriber. The
+/// next call waits for a new one.
+///
+/// Threading: thread-safe. `lifecycle` serializes opening and closing, which block, so that only
+/// one watch emits at a time. This object's lock guards the use, and may be taken inside it.
 final class PushedSupplier implements ServiceInstanceListSupplier {
   private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
 
@@ -34,26 +38,35 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
   private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
   private final String service;
+  private final Duration idleTimeout;
+  private final Function<Consumer<List<org.consulkv.client.ServiceInstance>>, Watch> open;
   private final Sinks.Many<List<ServiceInstance>> lists = Sinks.many().replay().latest();
-  private final Mono<Watch> start;
+  private final Object lifecycle = new Object();
   private final Disposable.Swap closer = Disposables.swap();
+  private final Disposable.Swap idleTimer = Disposables.swap();
+
+  /// Kept when it is closed, so that the next one starts with its list in an outage.
   private volatile @Nullable Watch watch;
+
   private volatile List<ServiceInstance> current = List.of();
   private volatile boolean failed;
+  private volatile boolean idle;
 
+  /// Null until the first call, and from the idle timeout until the next one.
+  private @Nullable Mono<Watch> start;
+
+  private int subscribers;
+  private long lastUseNanos;
+
+  /// @param idleTimeout zero for none
   /// @param open starts the watch with a listener
   PushedSupplier(
-      String service, Function<Consumer<List<org.consulkv.client.ServiceInstance>>, Watch> open) {
+      String service,
+      Duration idleTimeout,
+      Function<Consumer<List<org.consulkv.client.ServiceInstance>>, Watch> open) {
     this.service = service;
-    start =
-        Mono.fromCallable(() -> open.apply(this::push))
-            .doOnError(error -> failed = true)
-            .doOnNext(started -> {
-              watch = started;
-              closer.replace(started::close);
-            })
-            .subscribeOn(Schedulers.boundedElastic())
-            .cache(started -> FOREVER, error -> Duration.ZERO, () -> Duration.ZERO);
+    this.idleTimeout = idleTimeout;
+    this.open = open;
   }
 
   @Override
@@ -63,15 +76,18 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
 
   @Override
   public Flux<List<ServiceInstance>> get() {
-    return start.thenMany(lists.asFlux());
+    return Flux.using(
+        this::acquire, started -> started.thenMany(lists.asFlux()), started -> release());
   }
 
+  /// The length of the last list.
   int size() {
     return current.size();
   }
 
+  /// Empty while the watch is idle, because nothing would remove an instance.
   List<ServiceInstance> current() {
-    return current;
+    return idle ? List.of() : current;
   }
 
   /// Whether the watch has not started, although it was tried.
@@ -81,19 +97,89 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
 
   /// Joins or makes an attempt to start, for a call that does not wait for it.
   void startInBackground() {
-    start.subscribe(
-        null,
-        error -> LOG.log(System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
+    get()
+        .next()
+        .subscribe(
+            null,
+            error -> LOG.log(System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
   }
 
+  /// An idle watch is not stale, because the next call gets a new list.
   boolean isStale() {
     Watch started = watch;
-    return started == null || started.isStale();
+    return started == null || (started.isStale() && !idle);
   }
 
   /// Closes the watch, also one that is still starting.
   void stop() {
+    idleTimer.dispose();
     closer.dispose();
+  }
+
+  private synchronized Mono<Watch> acquire() {
+    subscribers++;
+    if (start == null) {
+      start =
+          Mono.fromCallable(this::openWatch)
+              .doOnError(error -> failed = true)
+              .subscribeOn(Schedulers.boundedElastic())
+              .cache(started -> FOREVER, error -> Duration.ZERO, () -> Duration.ZERO);
+    }
+    return start;
+  }
+
+  private synchronized void release() {
+    subscribers--;
+    lastUseNanos = System.nanoTime();
+  }
+
+  private Watch openWatch() {
+    synchronized (lifecycle) {
+      Watch started = open.apply(this::push);
+      watch = started;
+      idle = false;
+      closer.replace(started::close);
+      if (!idleTimeout.isZero()) {
+        closeIfIdleAfter(idleTimeout, started);
+      }
+      return started;
+    }
+  }
+
+  /// Call it with the lock `lifecycle`, so that the latest timer is the one that [#stop] cancels.
+  private void closeIfIdleAfter(Duration delay, Watch started) {
+    idleTimer.replace(
+        Mono.delay(delay)
+            .publishOn(Schedulers.boundedElastic())
+            .subscribe(
+                tick -> closeIfIdle(started),
+                error ->
+                    LOG.log(
+                        System.Logger.Level.WARNING,
+                        "cannot close the idle watch of service=" + service,
+                        error)));
+  }
+
+  private void closeIfIdle(Watch started) {
+    synchronized (lifecycle) {
+      Duration left = becomeIdleIfUnused();
+      if (idle) {
+        started.close();
+      } else {
+        closeIfIdleAfter(left, started);
+      }
+    }
+  }
+
+  /// Returns the time until the watch can be idle.
+  private synchronized Duration becomeIdleIfUnused() {
+    Duration left =
+        subscribers > 0 ? idleTimeout : idleTimeout.minusNanos(System.nanoTime() - lastUseNanos);
+    if (left.isNegative()) {
+      idle = true;
+      start = null;
+    }
+    return left;
   }
 
   private void push(List<org.consulkv.client.ServiceInstance> healthy) {
