@@ -33,6 +33,9 @@ class TestTiersTest {
           "new ProcessBuilder\\(|@ConsulTest"
               + "|\\b(RunningAgent|Embedded(Agent|Cluster)|AgentProcess)\\.(start|builder)\\(");
 
+  private static final Pattern ABSTRACT = Pattern.compile("\n(public )?abstract class ");
+  private static final Pattern SUBCLASS_TEST = Pattern.compile("\nclass \\w+Test extends ");
+
   private static final List<Source> SOURCES =
       Repository.sources().stream()
           .filter(file -> file.toString().contains("/src/test/"))
@@ -116,7 +119,8 @@ class TestTiersTest {
         .forEach(found::add);
     for (int i = 0; i < found.size(); i++) {
       if (!found.get(i).isTest()) {
-        Pattern use = Pattern.compile("\\b" + found.get(i).name() + "[.(]");
+        String name = found.get(i).name();
+        Pattern use = Pattern.compile("\\b" + name + "[.(]|extends " + name + "\\b");
         module.stream()
             .filter(source -> !found.contains(source) && source.contains(use))
             .forEach(found::add);
@@ -146,7 +150,7 @@ class TestTiersTest {
     }
 
     boolean isTest() {
-      return contains(TEST);
+      return (contains(TEST) && !contains(ABSTRACT)) || contains(SUBCLASS_TEST);
     }
   }
 }
