@@ -6,6 +6,7 @@ import static org.consulkv.http.RunningApi.MANAGEMENT;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.listener.RawClient;
@@ -153,7 +154,11 @@ class AgentlessRoutesTest {
   void deniesEveryChangeOfAnotherServiceAndEveryProbe(String token, String target, String body) {
     List<Object> before = tables();
     Answer answer =
-        api.send(Map.of("web", web, "node", node, "wide", wide).get(token), "PUT", target, body);
+        api.send(
+            Objects.requireNonNull(Map.of("web", web, "node", node, "wide", wide).get(token)),
+            "PUT",
+            target,
+            body);
     assertThat(answer.status()).as(answer.text()).isEqualTo(403);
     assertThat(tables()).isEqualTo(before);
   }

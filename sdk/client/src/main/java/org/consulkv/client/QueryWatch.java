@@ -116,7 +116,7 @@ final class QueryWatch<T> implements Watch {
             .start(
                 "watch", self -> step(self, delivery, attempted::countDown), () -> closed = true);
     try {
-      var unused = attempted.await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+      attempted.await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

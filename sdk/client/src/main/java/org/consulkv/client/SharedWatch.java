@@ -85,7 +85,7 @@ final class SharedWatch {
       long left =
           usages.entrySet().stream()
               .mapToLong(it ->
-                  listeners.isEmpty()
+                  listeners.keySet().stream().findAny().isEmpty()
                       ? it.getKey() - (now - it.getValue().lastNanos.get())
                       : FOREVER_NANOS)
               .max()
@@ -223,7 +223,7 @@ final class SharedWatch {
         if (--usage.leases == 0) {
           usages.remove(idleTimeoutNanos);
         }
-        var unused = suspendIfUnused();
+        suspendIfUnused();
       }
       usageChanged.run();
     }

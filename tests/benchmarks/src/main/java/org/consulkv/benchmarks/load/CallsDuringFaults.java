@@ -1,6 +1,7 @@
 package org.consulkv.benchmarks.load;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,7 +186,9 @@ record CallsDuringFaults(Duration window) implements Scenario {
     Backend(Applications applications) throws IOException {
       this.applications = applications;
       int port = FreePort.next();
-      relay = new RandomBalancer(List.of(new InetSocketAddress("127.0.0.1", port)));
+      relay =
+          new RandomBalancer(
+              List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
       readiness = Files.createFile(applications.folder().resolve("ready-" + port));
       command =
           spring(

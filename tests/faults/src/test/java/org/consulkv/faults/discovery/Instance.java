@@ -260,7 +260,7 @@ final class Instance implements AutoCloseable {
       // Only the TTL of an hour would end a presence whose loss the agent cannot report.
       case KILL ->
           evidence() != Evidence.PRESENCE
-              || (registration.isKey() || agent == null ? reachable : !deployment.isDown(agent));
+              || ((registration.isKey() || agent == null) ? reachable : !deployment.isDown(agent));
       case DRAIN -> reachable && !registration.isKey();
       case REPLACE, RECREATE, END_DRAIN, DEREGISTER -> reachable;
     };
