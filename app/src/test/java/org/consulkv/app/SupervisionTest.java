@@ -297,6 +297,36 @@ class SupervisionTest {
   }
 
   @Test
+  void theProgramStopsWithAKilledCommandAfterSignalsToTheirGroup() throws Exception {
+    run(
+        "local",
+        """
+        cluster "$LOCKS"; signals='USR1 IO PWR 37'
+        setsid consul lock -shell=false job bash -c 'for s in $0; do trap ": >got$s" $s; done
+          echo $$ >pid; while :; do sleep 0.1; done' "$signals" & lock=$!
+        await test -s pid
+        for s in $signals; do kill -$s -- -$lock; await test -e got$s; done
+        kill -9 $lock; await none -g $lock
+        """);
+  }
+
+  @Test
+  void anOutputThatCannotBeWrittenDoesNotEndTheSupervision() throws Exception {
+    run(
+        "local",
+        """
+        cluster "$LOCKS"
+        $RUN -check-ttl=3s -drain=0s ./web 2>/dev/full & run=$!
+        await check 'passing*'
+        cp token valid; echo unknown >token; await check 'critical*'
+        mv valid token; await check 'passing*'
+        kill $run; status $run 0; await unlisted
+        consul lock -verbose job touch ran >/dev/full
+        test -e ran; [ "$(admin session/list)" = '[]' ]
+        """);
+  }
+
+  @Test
   void aProgramMayFollowTwoDashes() throws Exception {
     String script =
         """

@@ -137,9 +137,14 @@ public final class Terminal {
     write(out, line);
   }
 
-  /// Prints a line on standard error.
+  /// Prints a line about the command's progress on standard output, if that can be written.
+  public void log(String line) {
+    writeMessage(out, Ascii.bytes(line));
+  }
+
+  /// Prints a line on standard error, if that can be written.
   public void error(String line) {
-    write(err, Ascii.bytes(line));
+    writeMessage(err, Ascii.bytes(line));
     for (Supplier<List<String>> due : hints.take(line)) {
       due.get().forEach(this::hint);
     }
@@ -149,7 +154,7 @@ public final class Terminal {
   /// Prints a cause or a next step on standard error, unless it was printed before.
   public void hint(String text) {
     if (hints.markPrinted(text)) {
-      write(err, ("Hint: " + text).getBytes(StandardCharsets.UTF_8));
+      writeMessage(err, ("Hint: " + text).getBytes(StandardCharsets.UTF_8));
     }
   }
 
@@ -167,6 +172,16 @@ public final class Terminal {
   public int fail(String line) {
     error(line);
     return ExitCode.FAILED;
+  }
+
+  /// Unlike a result, a message is not the purpose of a command. A full disk or a closed pipe must
+  /// not end heartbeats, or keep a lock from being released.
+  private void writeMessage(OutputStream stream, byte[] line) {
+    try {
+      write(stream, line);
+    } catch (OutputClosed _) {
+      // There is no other place to report it.
+    }
   }
 
   private void write(OutputStream stream, byte[] line) {

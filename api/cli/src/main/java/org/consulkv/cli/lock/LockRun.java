@@ -289,7 +289,7 @@ final class LockRun {
 
   private void logVerbose(String line) {
     if (plan.verbose()) {
-      terminal.print(line);
+      terminal.log(line);
     }
   }
 }

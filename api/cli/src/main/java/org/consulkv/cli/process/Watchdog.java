@@ -1,6 +1,7 @@
 package org.consulkv.cli.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,7 +24,7 @@ import org.consulkv.base.process.ChildProcesses;
 final class Watchdog {
   private static final String SCRIPT =
       """
-      trap '' HUP INT QUIT ABRT USR1 USR2 ALRM TERM XCPU VTALRM PROF
+      trap '' $3
       mark=$1 grace=$2 ours=' ' PATH=$PATH:/bin:/usr/bin
       identify() {
         stat=
@@ -71,9 +72,17 @@ final class Watchdog {
 
   /// @param grace the time between SIGTERM and SIGKILL
   Watchdog(ProcessMark mark, Duration grace) throws IOException {
+    // A signal to the whole process group must not end it if this command survives that signal.
+    String ignored = Signal.relayed().stream().map(it -> "" + it.number()).collect(joining(" "));
     List<String> command =
         List.of(
-            "/bin/sh", "-c", SCRIPT, "consul-watchdog", "" + mark.number(), "" + grace.toSeconds());
+            "/bin/sh",
+            "-c",
+            SCRIPT,
+            "consul-watchdog",
+            "" + mark.number(),
+            "" + grace.toSeconds(),
+            ignored);
     shell =
         ChildProcesses.start(
             ChildProcesses.builder(command)
