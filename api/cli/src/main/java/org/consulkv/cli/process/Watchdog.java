@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.base.process.ChildProcesses;
 
 /// A shell that stops the processes of a program if this command is killed.
@@ -83,9 +84,11 @@ final class Watchdog {
             "" + mark.number(),
             "" + grace.toSeconds(),
             ignored);
+    // The other variables may not be UTF-8, or may change how a shell works.
     shell =
         ChildProcesses.start(
-            ChildProcesses.builder(command)
+            ChildProcesses.builder(
+                    command, Map.of("PATH", System.getenv().getOrDefault("PATH", "/bin")))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD));
   }
