@@ -133,11 +133,8 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
     Set<String> listed = Set.copyOf(getServices());
     lastKnown.keySet().removeIf(service -> watching && !listed.contains(service));
     foundEmpty.retainAll(listed);
-    for (String service : foundEmpty) {
-      if (!lookUp(service).isEmpty()) {
-        foundEmpty.remove(service);
-        changed.set(true);
-      }
+    if (foundEmpty.removeIf(service -> !lookUp(service).isEmpty())) {
+      changed.set(true);
     }
     if (changed.getAndSet(false) && !resources.isDisposed()) {
       context.publishEvent(new HeartbeatEvent(this, new Object()));

@@ -96,6 +96,7 @@ record ConfigLayout(List<String> contexts, Format format, String dataKey, List<S
     return values;
   }
 
+  @SuppressWarnings("DecisionByErrorText") // SnakeYAML is optional, so its types are not used
   private List<Map<String, Object>> yaml(KvEntry entry) {
     List<PropertySource<?>> documents;
     try {

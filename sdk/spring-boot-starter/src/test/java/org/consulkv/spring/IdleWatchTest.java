@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -28,7 +29,8 @@ import reactor.core.Disposable;
 class IdleWatchTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  private final HttpServer agent = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer agent =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final ConsulClient consul =
       ConsulClient.builder(URI.create("http://127.0.0.1:" + agent.getAddress().getPort())).build();
   private volatile int port = 1;

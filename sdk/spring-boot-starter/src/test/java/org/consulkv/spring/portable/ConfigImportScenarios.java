@@ -452,11 +452,12 @@ public abstract class ConfigImportScenarios {
 
   private void useNewToken(String rules) throws IOException {
     String id = UUID.randomUUID().toString();
-    String policy = "{\"Name\": \"%s\", \"Rules\": \"%s\"}";
-    String token = "{\"SecretID\": \"%s\", \"Policies\": [{\"Name\": \"%s\"}]}";
+    String policy =
+        "{\"Name\": \"%s\", \"Rules\": \"%s\"}".formatted(id, rules.replace("\"", "\\\""));
+    String token = "{\"SecretID\": \"%s\", \"Policies\": [{\"Name\": \"%s\"}]}".formatted(id, id);
     ConsulClient client = consul.client();
-    client.request("PUT", "/v1/acl/policy", policy.formatted(id, rules.replace("\"", "\\\"")));
-    client.request("PUT", "/v1/acl/token", token.formatted(id, id));
+    client.request("PUT", "/v1/acl/policy", policy);
+    client.request("PUT", "/v1/acl/token", token);
     Files.writeString(directory.resolve("token"), id);
   }
 
