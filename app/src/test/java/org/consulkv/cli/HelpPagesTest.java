@@ -65,7 +65,8 @@ class HelpPagesTest {
     int length = AllCommands.TABLE.nameLength(words);
     var command =
         requireNonNull(TABLE.find(String.join(" ", words.subList(0, length))), words::toString);
-    assertThat(command.flags().parse(words.subList(length, words.size())))
+    int end = words.contains("--") ? words.indexOf("--") : words.size(); // a program follows
+    assertThat(command.flags().parse(words.subList(length, end)))
         .as("arguments of %s", words)
         .noneMatch(argument -> argument.matches("-.+"));
   }
