@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.consulkv.client.KvEntry;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -20,6 +18,7 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Profiles;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /// Maps keys to properties, in the layout that the reference of Spring Cloud Consul describes under
 /// "Distributed Configuration with Consul".
@@ -29,7 +28,6 @@ import org.springframework.core.io.ByteArrayResource;
 /// @param dataKey the key of the document in each folder
 /// @param profiles those that a YAML document may ask for
 record ConfigLayout(List<String> contexts, Format format, String dataKey, List<String> profiles) {
-  private static final Pattern POSITION = Pattern.compile("line \\d+, column \\d+");
   private static final String ACTIVATE = "spring.config.activate";
 
   enum Format {
@@ -96,17 +94,23 @@ record ConfigLayout(List<String> contexts, Format format, String dataKey, List<S
     return values;
   }
 
-  @SuppressWarnings("DecisionByErrorText") // SnakeYAML is optional, so its types are not used
   private List<Map<String, Object>> yaml(KvEntry entry) {
     List<PropertySource<?>> documents;
     try {
       documents =
           new YamlPropertySourceLoader().load(entry.key(), new ByteArrayResource(entry.bytes()));
     } catch (IOException | RuntimeException e) {
-      // The parser's message quotes the value, so only its last position is kept.
-      Matcher positions = POSITION.matcher(String.valueOf(e.getMessage()));
-      String where = positions.results().reduce((a, b) -> b).map(it -> it.group()).orElse("");
-      String reason = where.isEmpty() ? e.getClass().getSimpleName() : where;
+      // The parser's message quotes the value, so only its position is kept. Spring throws an
+      // IllegalStateException if SnakeYAML is missing.
+      String reason =
+          !(e instanceof IllegalStateException)
+                  && e instanceof MarkedYAMLException marked
+                  && marked.getProblemMark() != null
+              ? "line "
+                  + (marked.getProblemMark().getLine() + 1)
+                  + ", column "
+                  + (marked.getProblemMark().getColumn() + 1)
+              : e.getClass().getSimpleName();
       throw invalid(entry, "is not valid YAML: " + reason);
     }
     List<Map<String, Object>> layers = new ArrayList<>();
