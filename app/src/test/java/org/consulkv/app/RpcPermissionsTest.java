@@ -137,8 +137,9 @@ class RpcPermissionsTest {
 
   private Call call(String method) {
     return switch (method) {
-      case "api", "api.stream" -> new Call(READ_KEY, RpcPermissionsTest::http, "protected");
-      case "cluster.describe" -> new Call("", _ -> Bytes.EMPTY, "");
+      case "api", "api.attempt", "api.stream" ->
+          new Call(READ_KEY, RpcPermissionsTest::http, "protected");
+      case "cluster.describe", "write.position" -> new Call("", _ -> Bytes.EMPTY, "");
       case "load.callers" ->
           new Call(
               "operator = \"read\"",

@@ -408,7 +408,8 @@ class ClusterTest {
                             false,
                             false,
                             new OperationsCodec.Fence("", 0),
-                            0)));
+                            0,
+                            Optional.empty())));
 
     assertThat(send.apply("").join().toUtf8()).contains("Permission denied");
     assertThatThrownBy(send.apply(ROOT)::join).hasMessageContaining("malformed request");
@@ -514,7 +515,8 @@ class ClusterTest {
                   false,
                   false,
                   new OperationsCodec.Fence("", 0),
-                  0);
+                  0,
+                  Optional.empty());
           var call =
               (RunningCall)
                   methods

@@ -18,6 +18,10 @@ public interface StateMachine<R> {
   /// Returns one outcome for each command. Any exception stops the node.
   List<R> apply(List<Bytes> commands);
 
+  /// Announces the Raft term of the entries that follow. All entries of earlier terms that will
+  /// ever be applied have been. A log that is not replicated need not call it.
+  default void enterTerm(long term) {}
+
   /// Returns the current state in O(1). Later commands do not change it.
   SnapshotImage capture();
 

@@ -26,4 +26,7 @@ public interface Outcome {
   /// The owner of an entry has changed since the command was authorized. The command changed
   /// nothing, and has to be authorized again.
   record OwnerChanged() implements Outcome {}
+
+  /// The command was meant for another Raft term than that of its entry, and changed nothing.
+  record OtherTerm() implements Outcome {}
 }

@@ -23,12 +23,12 @@ public final class RemoteRegistry {
         RemoteOperation.action(AgentlessCalls.REGISTER)
             .accepting(MAX_REGISTRATION_BYTES, Permission.any(Resource.SERVICE, Access.WRITE))
             .auditedAs(_ -> "register")
-            .with(Trait.IDEMPOTENT)
+            .with(Trait.RETRYABLE, Trait.IDEMPOTENT)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.DEREGISTER)
             .accepting(MAX_REQUEST_BYTES)
             .auditedAs(_ -> "deregister")
-            .with(Trait.IDEMPOTENT)
+            .with(Trait.RETRYABLE, Trait.IDEMPOTENT)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.MAINTAIN)
             .accepting(MAX_REQUEST_BYTES)

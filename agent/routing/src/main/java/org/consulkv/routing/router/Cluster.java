@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -26,6 +27,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
@@ -64,6 +66,7 @@ public final class Cluster {
   private final Router router;
   private final RequestLog requestLog;
   private final SeenStates seen;
+  private final RetryableWrites retryable;
   private final Timelines timelines = new Timelines();
   private final Function<RpcPeer, Executor> workers;
 
@@ -103,6 +106,7 @@ public final class Cluster {
     this.router = router;
     this.workers = workers;
     seen = new SeenStates(router.datacenter(), server);
+    retryable = new RetryableWrites(router, server, methods);
     handler =
         server
             .map(it ->
@@ -139,6 +143,10 @@ public final class Cluster {
 
   public SeenStates seenStates() {
     return seen;
+  }
+
+  public RetryableWrites retryableWrites() {
+    return retryable;
   }
 
   public Timelines timelines() {
@@ -270,13 +278,45 @@ public final class Cluster {
       CallOptions options,
       Fence fence,
       CompletableFuture<?> result) {
+    if (!declared.has(Trait.RETRYABLE) || isRemote(options)) {
+      return start(declared, operation, options, fence, null, result);
+    }
+    return retryable
+        .begin(router.nanos())
+        .thenCompose(write ->
+            retrying(write, receipt -> start(declared, operation, options, fence, receipt, result)))
+        .exceptionallyCompose(failure ->
+            declared.has(Trait.IDEMPOTENT)
+                    && LogErrors.translate(failure).kind() == ErrorKind.UNKNOWN_OUTCOME
+                ? start(declared, operation, options, fence, null, result)
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private static <T> CompletableFuture<T> retrying(
+      RetryableWrite write, Function<@Nullable AttemptReceipt, CompletableFuture<T>> run) {
+    return AsyncErrors.attempt(() -> run.apply(write.receipt()))
+        .exceptionallyCompose(failure -> {
+          var again = new CompletableFuture<Boolean>();
+          write.recover(
+              failure, CallerId.SYSTEM, () -> again.complete(true), again::completeExceptionally);
+          return again.thenCompose(_ -> retrying(write, run));
+        });
+  }
+
+  private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> start(
+      RemoteOperation<O, R> declared,
+      O operation,
+      CallOptions options,
+      Fence fence,
+      @Nullable AttemptReceipt receipt,
+      CompletableFuture<?> result) {
     boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote(options);
     var call =
         new Call<>(
             declared,
             operation,
             isRemote(options) ? options : options.in(""),
-            new Origin(RpcPeer.SELF, false, isServer, fence, 0, result));
+            new Origin(RpcPeer.SELF, false, isServer, fence, 0, receipt, result));
     if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
       return toServer(call);
     }
@@ -293,6 +333,9 @@ public final class Cluster {
             return toDatacenter(call);
           }
           Supplier<CompletableFuture<Reply<R>>> local = () -> here.run(call, trail);
+          if (call.origin().isInquiry()) {
+            return local.get();
+          }
           if (call.operation().placement() == Placement.LEADER && !router.leads()) {
             return toLeader(call, local);
           }
@@ -312,7 +355,8 @@ public final class Cluster {
   }
 
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> toServer(Call<?, R> call) {
-    return received(call, router.toServer(encode(call, call.options(), false)));
+    CompletableFuture<Bytes> answer = router.toServer(encode(call, call.options(), false));
+    return received(call, retryable.endingWithTerm(call.origin().attempt(), answer));
   }
 
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> toDatacenter(Call<?, R> call) {
@@ -335,7 +379,9 @@ public final class Cluster {
       throw new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
     }
     return call.origin()
-        .cancels(router.toLeader(encode(call, call.options(), true)))
+        .cancels(
+            retryable.endingWithTerm(
+                call.origin().attempt(), router.toLeader(encode(call, call.options(), true))))
         .thenCompose(answer -> answer.map(bytes -> decode(call, bytes)).orElseGet(local));
   }
 
@@ -348,7 +394,13 @@ public final class Cluster {
     Bytes request =
         OperationHandler.FRAME.encodeRequest(
             new OperationCall(
-                options, operation, isForwarded, origin.isServer(), origin.fence(), seenIndex));
+                options,
+                operation,
+                isForwarded,
+                origin.isServer(),
+                origin.fence(),
+                seenIndex,
+                Optional.ofNullable(origin.attempt())));
     if (request.length() > declared.maxRequestBytes) {
       throw new ApiException(
           ErrorKind.TOO_LARGE, "the request is too large for an RPC to a server");
@@ -362,7 +414,9 @@ public final class Cluster {
         new RoutedCall(
                 declared.method().name(),
                 request,
-                isQuery || declared.has(Trait.IDEMPOTENT),
+                origin.receipt() == null
+                    ? isQuery || declared.has(Trait.IDEMPOTENT)
+                    : origin.isInquiry(),
                 declared.timeout.plusNanos(options.query().waitNanos()),
                 router.nanos(),
                 _ -> isPrompt)

@@ -25,7 +25,7 @@ final class LeaderCall extends RetryingCall<Optional<Bytes>> {
       retryOrFail(LogErrors.NO_LEADER, ErrorKind.NO_LEADER, null);
       return;
     }
-    send(router.rpc().call(leader.get(), routedCall.method(), nextRequest(), routedCall.maxWait()));
+    send(router.rpc(), leader.get());
   }
 
   @Override

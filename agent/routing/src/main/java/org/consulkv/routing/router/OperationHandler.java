@@ -32,8 +32,10 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -126,10 +128,21 @@ public final class OperationHandler {
         && !declared.has(Trait.ANY_DATACENTER)) {
       throw new RpcException(RpcException.Reason.REFUSED, "the call cannot leave its datacenter");
     }
+    AttemptReceipt receipt = frame.attempt().map(AttemptReceipt::new).orElse(null);
+    if (receipt != null
+        && !(declared.has(Trait.RETRYABLE) && frame.options().datacenter().isEmpty())) {
+      throw new RpcException(RpcException.Reason.REFUSED, "the call cannot be retried");
+    }
     var running = new RunningCall();
     var origin =
         new Origin(
-            peer, frame.forwarded(), frame.asServer(), frame.fence(), frame.seenIndex(), running);
+            peer,
+            frame.forwarded(),
+            frame.asServer(),
+            frame.fence(),
+            frame.seenIndex(),
+            receipt,
+            running);
     CallAllowance allowance = CallAllowance.current();
     Supplier<CompletableFuture<Bytes>> start =
         () -> {
@@ -146,6 +159,11 @@ public final class OperationHandler {
     return RpcErrors.translated(
         AsyncErrors.attempt(() -> schedule(declared, frame, peer, start))
             .exceptionally(failure -> {
+              if (receipt != null
+                  && !receipt.isConclusive()
+                  && !(AsyncErrors.cause(failure) instanceof AttemptRefusedException)) {
+                throw receipt.rejection();
+              }
               OperationReply reply = RemoteFailure.toReply(failure);
               methods.decorator().callRefused();
               return FRAME.encodeResponse(reply);
@@ -309,7 +327,7 @@ public final class OperationHandler {
     /// A wait that ends for lack of a leader continues on another server, also that of this
     /// server's own agent.
     private Envelope envelope(AuditTrail trail) {
-      Envelope envelope = ofCaller(trail);
+      Envelope envelope = ofCaller(trail).attempting(origin.receipt());
       if (!origin.isSelf()) {
         envelope.sentByAgent(origin.seenIndex());
       }

@@ -12,6 +12,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
+import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.view.Provenance;
 import org.jspecify.annotations.Nullable;
 
@@ -75,11 +76,17 @@ final class RemoteFailure {
             String.valueOf(error.getMessage()),
             error instanceof Revoked,
             isOutage,
-            RpcErrors.isUnknownDatacenter(error));
+            RpcErrors.isUnknownDatacenter(error),
+            error instanceof AttemptRefusedException refusal
+                ? Optional.of(refusal.next())
+                : Optional.empty());
     return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure), "");
   }
 
   static RuntimeException toException(Failure failure, Provenance provenance) {
+    if (failure.refusedAttempt().isPresent()) {
+      return new AttemptRefusedException(failure.refusedAttempt().get());
+    }
     if (failure.unknownToken()) {
       return new Revoked(provenance);
     }

@@ -48,6 +48,10 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     UNLIMITED,
     /// It is no query, but may be repeated after a lost answer.
     IDEMPOTENT,
+    /// It is a `RetryableAction`, and is sent as a [RetryableWrite] if the cluster supports that.
+    /// Servers of release 2.0 must not have its method, because they would ignore the attempt.
+    RETRYABLE,
+
     /// It starts on a worker, because even a short request can take too long for a network thread.
     COSTLY,
     /// It is an action, but as with a read, a server that is slow to answer it counts as hanging.

@@ -1,10 +1,12 @@
 package org.consulkv.routing.router;
 
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
@@ -64,7 +66,7 @@ abstract class RetryingCall<T> {
   }
 
   /// Returns the request for the attempt that starts.
-  Bytes nextRequest() {
+  private Bytes nextRequest() {
     RoutedCall.Query query = routedCall.query();
     Bytes request = wasSent && query != null ? query.repetition().get() : routedCall.request();
     wasSent = true;
@@ -80,7 +82,11 @@ abstract class RetryingCall<T> {
   /// Handles a failure after which the call can be repeated safely.
   abstract void attemptFailed(RpcException failure);
 
-  void send(CompletableFuture<Bytes> sent) {
+  void send(RpcClient rpc, InetSocketAddress server) {
+    CompletableFuture<Bytes> started =
+        rpc.call(server, routedCall.method(), nextRequest(), routedCall.maxWait());
+    CompletableFuture<Bytes> sent =
+        routedCall.query() == null ? started : router.movable(server, started);
     call = sent;
     if (result.isDone()) {
       sent.cancel(false);

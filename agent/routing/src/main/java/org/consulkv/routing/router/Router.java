@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.consulkv.base.binary.Bytes;
@@ -26,8 +27,10 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the leader, to any server of this datacenter, and to other datacenters. While
 /// no server can answer, requests wait and are retried up to `rpc_hold_timeout`.
@@ -61,6 +64,15 @@ public final class Router implements AutoCloseable {
   private final ServerSelector indirectSelector;
   private volatile Runnable onUnreachable = () -> {};
 
+  private volatile Consumer<ServerInfo> onNewLeader = _ -> {};
+
+  /// The leader that other agents have last reported to this client agent.
+  private volatile @Nullable ServerInfo reportedLeader;
+
+  /// The unanswered queries that were sent to a leader, with its address.
+  private final Map<CompletableFuture<?>, InetSocketAddress> openQueries =
+      new ConcurrentHashMap<>();
+
   private final AtomicLong writes = new AtomicLong();
   private volatile long unreachableUntilNanos;
   private Scheduled nextRebalance;
@@ -89,7 +101,7 @@ public final class Router implements AutoCloseable {
     this.rateLimiter = rateLimiter;
     this.remoteCalls = remoteCalls;
     leaderWait = new LeaderWait(timers, randomSource);
-    leadership.onLeaderReady(leaderWait::leaderReady);
+    leadership.onLeaderReady(this::leaderReady);
     waiting = Account.ofSlots(config.maxWaiting());
     indirectSelector = newSelector(config.datacenter());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
@@ -165,6 +177,73 @@ public final class Router implements AutoCloseable {
   /// Reports which server leads, as far as another agent knows; see [ServerSelector].
   public void leaderReported(Predicate<ServerInfo> isLeader) {
     selector(config.datacenter()).leaderReported(isLeader);
+    ServerInfo former = reportedLeader;
+    if (former != null && isLeader.test(former)) {
+      return;
+    }
+    Optional<ServerInfo> leader =
+        directory.servers(config.datacenter()).stream().filter(isLeader).findAny();
+    if (leader.isPresent()) {
+      reportedLeader = leader.get();
+      onNewLeader.accept(leader.get());
+      moveQueriesTo(leader.get().address());
+    }
+  }
+
+  /// Sets the action that runs when [#leaderReported] names another server. It must not block.
+  void onNewLeader(Consumer<ServerInfo> action) {
+    onNewLeader = action;
+  }
+
+  private void leaderReady() {
+    Optional<InetSocketAddress> leader = leadership.leader();
+    if (leader.isPresent() || leads()) {
+      moveQueriesTo(leader.orElse(null));
+    }
+    leaderWait.leaderReady();
+  }
+
+  /// Lets a query continue on another server if this one loses the leadership. A leader that is
+  /// frozen or cut off would keep it until its connection times out.
+  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
+  CompletableFuture<Bytes> movable(InetSocketAddress server, CompletableFuture<Bytes> query) {
+    ServerInfo reported = reportedLeader;
+    if (!server.equals(reported == null ? leadership.leader().orElse(null) : reported.address())) {
+      return query;
+    }
+    var answer = new CompletableFuture<Bytes>();
+    openQueries.put(answer, server);
+    AsyncErrors.whenDone(
+        query,
+        (bytes, failure) -> {
+          if (failure == null) {
+            answer.complete(bytes);
+          } else {
+            answer.completeExceptionally(failure);
+          }
+        });
+    AsyncErrors.whenDone(
+        answer,
+        (_, _) -> {
+          openQueries.remove(answer);
+          query.cancel(false);
+        });
+    return answer;
+  }
+
+  /// @param leader null if it is this server
+  private void moveQueriesTo(@Nullable InetSocketAddress leader) {
+    openQueries.forEach((answer, server) -> {
+      if (!server.equals(leader)) {
+        answer.completeExceptionally(
+            new RpcException(RpcException.Reason.LOST, "the server is no longer the leader"));
+      }
+    });
+  }
+
+  /// Whether gossip shows more than one server of this datacenter, alive or not.
+  boolean hasSeveralServers() {
+    return directory.servers(config.datacenter()).size() > 1;
   }
 
   /// Whether this agent is the leader.

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.view.Provenance;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,11 @@ public final class SeenStates {
         own.cluster() == 0 ? cluster : own.cluster(),
         Math.max(server.replica().index(), server.replica().relayedIndex()),
         isLeaderless());
+  }
+
+  /// The position of this server's own state, for the attempts of retryable writes.
+  public TermPosition position() {
+    return server == null ? TermPosition.NONE : server.gateway().position();
   }
 
   /// Whether this agent is a server that has lost its leader.

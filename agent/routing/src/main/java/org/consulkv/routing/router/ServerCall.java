@@ -87,7 +87,7 @@ final class ServerCall extends RetryingCall<Bytes> {
       if (tried.add(choice.id())) {
         server = choice.id();
         sentNanos = router.nanos();
-        send(rpc.call(choice.address(), routedCall.method(), nextRequest(), routedCall.maxWait()));
+        send(rpc, choice.address());
         return;
       }
     }

@@ -71,6 +71,11 @@ public final class InstrumentedStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public void enterTerm(long term) {
+    machine.enterTerm(term);
+  }
+
+  @Override
   public long stagedBytes() {
     return machine.stagedBytes();
   }

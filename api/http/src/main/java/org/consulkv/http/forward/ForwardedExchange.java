@@ -21,6 +21,9 @@ import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.SeenStates;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /// A request that another agent forwarded, with its response in one message.
@@ -37,7 +40,9 @@ final class ForwardedExchange extends ReceivedExchange {
 
   private final ReadYourWrites readYourWrites;
   private final RequestGate gate;
+  private final SeenStates states;
   private final RunningCall answer = new RunningCall();
+  private final @Nullable AttemptReceipt receipt;
   private @Nullable PendingResponse waiting;
   private MemoryBudget.@Nullable Transfer parsed;
 
@@ -50,7 +55,9 @@ final class ForwardedExchange extends ReceivedExchange {
       RequestGate gate) {
     super(request, loop, states);
     this.readYourWrites = readYourWrites;
+    this.states = states;
     this.gate = gate;
+    receipt = request.attempt().map(AttemptReceipt::new).orElse(null);
     AsyncErrors.whenDone(
         answer,
         (_, _) -> {
@@ -96,7 +103,11 @@ final class ForwardedExchange extends ReceivedExchange {
   @Override
   public void send(Response reply) {
     responding(reply.status());
-    if (reply.status() >= 500
+    if (receipt != null && !receipt.isConclusive()) {
+      reply.release();
+      responding(RETRIED);
+      answer.completeExceptionally(receipt.rejection());
+    } else if (reply.status() >= 500
         && (gate.isStopping() || gate.isDiverting())
         && request.method().equals("GET")) {
       reply.release();
@@ -145,7 +156,34 @@ final class ForwardedExchange extends ReceivedExchange {
   }
 
   private ForwardedResponse response(Response reply, byte[] body) {
-    return ForwardedResponse.of(reply, body, readYourWrites.applied(), seen());
+    return ForwardedResponse.of(
+        reply,
+        body,
+        readYourWrites.applied(),
+        seen(),
+        request.attempt().map(_ -> states.position()));
+  }
+
+  @Override
+  public @Nullable AttemptReceipt receipt() {
+    return receipt;
+  }
+
+  /// An inquiry that is not conclusive ends in [#send].
+  @Override
+  public boolean returnAttempt(Throwable failure) {
+    if (receipt == null) {
+      return false;
+    }
+    if (AsyncErrors.cause(failure) instanceof AttemptRefusedException refusal) {
+      responding(RETRIED);
+      answer.complete(ForwardedResponse.refused(refusal.next()).encoded());
+      return true;
+    }
+    ApiException error = LogErrors.translate(failure);
+    return !receipt.attempt().isInquiry()
+        && error.kind() == ErrorKind.UNKNOWN_OUTCOME
+        && reject(Reason.LOST, String.valueOf(error.getMessage()));
   }
 
   @Override

@@ -2,10 +2,12 @@ package org.consulkv.http.forward;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.http.route.RequestOrigin;
+import org.consulkv.server.engine.log.WriteAttempt;
 
 /// A request that one agent forwards to another.
 ///
@@ -20,10 +22,26 @@ public record ForwardedRequest(
     List<String> headers,
     Bytes body,
     long bodyLength,
-    RequestOrigin origin) {
-
+    RequestOrigin origin,
+    Optional<WriteAttempt> attempt) {
   public ForwardedRequest {
     headers = List.copyOf(headers);
+  }
+
+  /// A request that is no retryable write.
+  public ForwardedRequest(
+      String method,
+      String target,
+      List<String> headers,
+      Bytes body,
+      long bodyLength,
+      RequestOrigin origin) {
+    this(method, target, headers, body, bodyLength, origin, Optional.empty());
+  }
+
+  ForwardedRequest attempting(WriteAttempt other) {
+    return new ForwardedRequest(
+        method, target, headers, body, bodyLength, origin, Optional.of(other));
   }
 
   ForwardedRequest withBody(Bytes other) {

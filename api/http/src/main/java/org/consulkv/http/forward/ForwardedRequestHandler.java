@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,9 +98,9 @@ public final class ForwardedRequestHandler {
   /// @param maxBodyBytes the longest body that a route accepts
   public void addTo(RpcMethods services, long maxBodyBytes) {
     RequestGate gate = services.gate();
-    services
-        .accepting(maxBodyBytes + maxHeadBytes)
-        .on(ApiCalls.API.name(), request -> answer(request, gate));
+    for (String method : List.of(ApiCalls.API.name(), ApiCalls.API_ATTEMPT.name())) {
+      services.accepting(maxBodyBytes + maxHeadBytes).on(method, request -> answer(request, gate));
+    }
     services.onStream(ApiCalls.API_STREAM.name(), this::answer);
   }
 

@@ -5,6 +5,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.SeenStates.SeenState;
+import org.consulkv.server.engine.log.TermPosition;
 
 /// The response to a forwarded request.
 ///
@@ -13,15 +14,42 @@ import org.consulkv.routing.router.SeenStates.SeenState;
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
 ///   stream
 /// @param seen a state that includes the response; empty if either agent runs release 2.0
+/// @param position for the next attempt; empty unless the request had one
+/// @param isRefused whether the attempt had no effect, and there is no response
 public record ForwardedResponse(
-    int status, Bytes lines, Bytes body, long applied, boolean isLong, Optional<SeenState> seen) {
-  static ForwardedResponse tooLongForMessage(Optional<SeenState> seen) {
-    return new ForwardedResponse(200, Bytes.EMPTY, Bytes.EMPTY, 0, true, seen);
+    int status,
+    Bytes lines,
+    Bytes body,
+    long applied,
+    boolean isLong,
+    Optional<SeenState> seen,
+    Optional<TermPosition> position,
+    boolean isRefused) {
+  static ForwardedResponse refused(TermPosition next) {
+    return new ForwardedResponse(
+        200, Bytes.EMPTY, Bytes.EMPTY, 0, false, Optional.empty(), Optional.of(next), true);
   }
 
-  static ForwardedResponse of(Response reply, byte[] body, long applied, Optional<SeenState> seen) {
+  static ForwardedResponse tooLongForMessage(Optional<SeenState> seen) {
     return new ForwardedResponse(
-        reply.status(), Bytes.owning(reply.lines()), Bytes.owning(body), applied, false, seen);
+        200, Bytes.EMPTY, Bytes.EMPTY, 0, true, seen, Optional.empty(), false);
+  }
+
+  static ForwardedResponse of(
+      Response reply,
+      byte[] body,
+      long applied,
+      Optional<SeenState> seen,
+      Optional<TermPosition> position) {
+    return new ForwardedResponse(
+        reply.status(),
+        Bytes.owning(reply.lines()),
+        Bytes.owning(body),
+        applied,
+        false,
+        seen,
+        position,
+        false);
   }
 
   boolean isLeaderless() {

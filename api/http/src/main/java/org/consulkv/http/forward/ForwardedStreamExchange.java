@@ -5,6 +5,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.http.listener.HttpLimits;
@@ -54,7 +55,9 @@ final class ForwardedStreamExchange extends ReceivedExchange {
     }
     try {
       var pieces = new BufferedOutputStream(out, HttpLimits.PIECE_BYTES);
-      var head = ForwardedResponse.of(reply, new byte[0], readYourWrites.applied(), seen());
+      var head =
+          ForwardedResponse.of(
+              reply, new byte[0], readYourWrites.applied(), seen(), Optional.empty());
       pieces.write(LengthPrefixed.of(head.encoded()).shared());
       reply.writeBodyTo(pieces);
       pieces.flush();

@@ -19,8 +19,11 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Relay;
+import org.consulkv.routing.router.RetryableWrite;
+import org.consulkv.routing.router.RetryableWrites;
 import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.Router.Destination;
 import org.consulkv.routing.router.SeenStates;
@@ -31,8 +34,13 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.consulkv.server.engine.gateway.Forward;
+import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.log.TermPosition;
+import org.consulkv.server.engine.log.WriteAttempt;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the [Relay] of each HTTP request. Requests whose body or response is long go to the
 /// [StreamingForwarder].
@@ -58,6 +66,7 @@ public final class RequestForwarder implements Forwarder {
   private final ReadYourWrites readYourWrites;
   private final SeenStates states;
   private final StreamingForwarder streams;
+  private final RetryableWrites retryable;
 
   /// The answers to blocking queries that wait on any server of a datacenter, with its name.
   private final Map<CompletableFuture<?>, String> waiting = new ConcurrentHashMap<>();
@@ -68,6 +77,7 @@ public final class RequestForwarder implements Forwarder {
     this.waits = waits;
     readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
     states = agent.cluster().seenStates();
+    retryable = agent.cluster().retryableWrites();
     streams = new StreamingForwarder(agent.router(), readYourWrites, states, mayBlock);
     agent.cluster().timelines().onChange(this::timelineChanged);
   }
@@ -97,9 +107,18 @@ public final class RequestForwarder implements Forwarder {
     return new HttpRelay(request);
   }
 
+  @Override
+  public CompletableFuture<RetryableWrite> beginWrite(ApiRequest request) {
+    return retryable.begin(request.startNanos());
+  }
+
   /// Threading: as [Relay].
   private final class HttpRelay extends Relay {
     private final ApiRequest request;
+
+    /// Null unless the request runs as a retryable write.
+    private final @Nullable WriteAttempt attempt;
+
     private boolean hasAskedOthers;
 
     /// The exchange is looked up late, because [#knows] may be called before the body has arrived.
@@ -110,6 +129,8 @@ public final class RequestForwarder implements Forwarder {
           task -> request.exchange().loop().execute(task),
           request.startNanos());
       this.request = request;
+      AttemptReceipt receipt = request.receipt();
+      attempt = receipt == null ? null : receipt.attempt();
     }
 
     @Override
@@ -160,6 +181,10 @@ public final class RequestForwarder implements Forwarder {
       if (request.origin().filter(origin -> !origin.mayBeForwarded()).isPresent()) {
         request.sendError(
             new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often"));
+      } else if (attempt != null
+          && hop.to() instanceof Destination.Datacenter(String name)
+          && router.isRemote(name)) {
+        request.fail(new AttemptRefusedException(TermPosition.NONE));
       } else if (isStream()) {
         streams.send(request, hop.to(), forwarded(hop, request.target()));
       } else {
@@ -171,10 +196,15 @@ public final class RequestForwarder implements Forwarder {
     protected CompletableFuture<Optional<Bytes>> send(Destination to, RoutedCall call) {
       int slots = call.request().length() / BYTES_PER_SLOT;
       if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
-        return tracked(to, router.send(to, call));
+        return tracked(to, retryable.endingWithTerm(attempt, router.send(to, call)));
       }
       return RequestBudget.callerId(request)
-          .thenCompose(caller -> largeBodies.run(caller, slots, 0, () -> router.send(to, call)));
+          .thenCompose(caller ->
+              largeBodies.run(
+                  caller,
+                  slots,
+                  0,
+                  () -> retryable.endingWithTerm(attempt, router.send(to, call))));
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
@@ -194,14 +224,15 @@ public final class RequestForwarder implements Forwarder {
       if (read && blocks() && !request.waitIsOverridden()) {
         requestedWait().ifPresent(this::applyOwnWait);
       }
-      ForwardedRequest forwarded = forwarded(hop, request.target());
+      ForwardedRequest plain = forwarded(hop, request.target());
+      ForwardedRequest forwarded = attempt == null ? plain : plain.attempting(attempt);
       boolean waitsForChange = read && blocks();
       Duration wait = waitsForChange ? longestWait() : Duration.ZERO;
       RoutedCall call =
           new RoutedCall(
-                  ApiCalls.API.name(),
+                  (attempt == null ? ApiCalls.API : ApiCalls.API_ATTEMPT).name(),
                   ApiCalls.API.encodeRequest(forwarded),
-                  read,
+                  read || (attempt != null && attempt.isInquiry()),
                   timeout.plus(wait),
                   hop.sinceNanos(),
                   answer -> immediate || ForwardedResponse.decode(answer).status() >= 500,
@@ -269,6 +300,13 @@ public final class RequestForwarder implements Forwarder {
     /// If the response is too long for a message, the request is repeated as a stream, without
     /// blocking: the blocking query has already ended.
     private void deliver(Hop hop, ForwardedResponse response) {
+      if (attempt != null && (response.isRefused() || response.isLong())) {
+        // A server asks for a stream before it runs the write, and a stream carries no attempt.
+        Invariant.check(response.isRefused() || !attempt.isInquiry(), "an inquiry needs a stream");
+        request.fail(new AttemptRefusedException(response.position().orElse(TermPosition.NONE)));
+        return;
+      }
+      response.position().ifPresent(request::answeredAt);
       response.seen().ifPresent(request.isWrite() ? states::addWritten : states::add);
       if (response.status() == 403 && agent.server().isEmpty()) {
         agent.views().recheck(request.effectiveToken());

@@ -9,6 +9,8 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.jspecify.annotations.Nullable;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by
 /// another agent.
@@ -100,6 +102,18 @@ public interface Exchange {
   ///
   /// @return true if it will; false if the response must be sent now
   default boolean returnForStreaming() {
+    return false;
+  }
+
+  /// The attempt of a retryable write that another agent has sent; null if there is none.
+  default @Nullable AttemptReceipt receipt() {
+    return null;
+  }
+
+  /// Returns an attempt that was refused, or whose outcome is unknown, to the agent that made it.
+  ///
+  /// @return false for any other failure, which needs an error response
+  default boolean returnAttempt(Throwable failure) {
     return false;
   }
 }

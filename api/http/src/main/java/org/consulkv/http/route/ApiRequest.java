@@ -16,13 +16,16 @@ import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.routing.router.RetryableWrite;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Admission;
 import org.consulkv.server.engine.gateway.Admitted;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Caller;
@@ -59,6 +62,9 @@ public final class ApiRequest implements Admission {
   private @Nullable Envelope envelope;
 
   private boolean usesToken;
+
+  /// Null unless this is the first agent of a retryable write.
+  private volatile @Nullable RetryableWrite write;
 
   /// The last admission; null before the first.
   private @Nullable Admitted admitted;
@@ -136,7 +142,49 @@ public final class ApiRequest implements Admission {
 
   /// Passes the request to the gateway, which forwards it or calls its endpoint.
   public void serve() {
-    api.gateway().admit(limited(enclose(true)), this);
+    if (beginsRetryableWrite()) {
+      follow(
+          api.forwarder().beginWrite(this),
+          begun -> {
+            write = begun;
+            api.gateway().admit(limited(enclose(true)), this);
+          });
+    } else {
+      api.gateway().admit(limited(enclose(true)), this);
+    }
+  }
+
+  private boolean beginsRetryableWrite() {
+    return origin == null
+        && isWrite()
+        && route.has(Route.Trait.RETRYABLE)
+        && placement() != Placement.AGENT
+        && (datacenter().isEmpty() || datacenter().equals(api.config().datacenter()));
+  }
+
+  /// Runs the next step of a retryable write. The request has been counted already.
+  private void serveAgain() {
+    exchange()
+        .loop()
+        .execute(() -> {
+          envelope =
+              envelope().further().attempting(receipt()).forwardedBy(api.forwarder().of(this));
+          api.gateway().admit(envelope, this);
+        });
+  }
+
+  /// The attempt or inquiry as which the request runs now; null for an ordinary request.
+  public @Nullable AttemptReceipt receipt() {
+    RetryableWrite own = write;
+    return own != null ? own.receipt() : exchange == null ? null : exchange.receipt();
+  }
+
+  /// Records the position that came with the response to a forwarded attempt.
+  public void answeredAt(TermPosition position) {
+    RetryableWrite own = write;
+    if (own != null) {
+      own.answeredAt(position);
+    }
   }
 
   /// Passes the request to the gateway, for a step that needs no token and must run on this agent.
@@ -193,6 +241,7 @@ public final class ApiRequest implements Admission {
             .tracedBy(exchange().trace())
             .forwardedBy(api.forwarder().of(this))
             .addressedTo(datacenter())
+            .attempting(receipt())
             .ignoringToken(isEnabled && !checksToken);
     if (origin != null) {
       origin.describeTo(made, api.config().datacenter());
@@ -513,9 +562,14 @@ public final class ApiRequest implements Admission {
   }
 
   /// Sends an error response. If there is no leader, a request of another agent is returned to it.
+  /// A retryable write may continue instead.
   @Override
   public void fail(Throwable problem) {
-    if (!LogErrors.isNoLeader(problem) || !exchange().returnForRetry()) {
+    RetryableWrite own = write;
+    if (own != null) {
+      own.recover(problem, callerId(), this::serveAgain, this::sendError);
+    } else if (!exchange().returnAttempt(problem)
+        && (!LogErrors.isNoLeader(problem) || !exchange().returnForRetry())) {
       sendError(problem);
     }
   }

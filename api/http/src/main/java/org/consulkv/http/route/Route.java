@@ -41,6 +41,10 @@ public final class Route {
     FOR_OPERATORS,
     /// It keeps a session, a key or a check alive, and so [is essential][Route#isEssential].
     HEARTBEAT,
+    /// Its writes survive a failover. They must have no effect except through the actions that it
+    /// runs; the gateway sends those that are no `RetryableAction` the ordinary way.
+    RETRYABLE,
+
     /// With `?presence`, the request stays open on the agent of its client.
     PRESENCE,
     /// Requests take long by design, so they are never logged as slow.

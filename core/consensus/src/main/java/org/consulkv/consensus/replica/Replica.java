@@ -109,6 +109,7 @@ public final class Replica<R> {
         return;
       }
       List<Bytes> entry = local == null ? commandsOfEntry.get() : local.commands();
+      machine.enterTerm(at.getTerm());
       outcomes = machine.apply(entry);
       bytes.add(at.getIndex(), length(entry));
       long total = commands + entry.size();
@@ -160,6 +161,7 @@ public final class Replica<R> {
     lock.lock();
     try {
       if (advances(at)) {
+        machine.enterTerm(at.getTerm());
         applied = at;
       }
     } finally {
@@ -182,6 +184,7 @@ public final class Replica<R> {
     lock.lock();
     try (var in = snapshot.open(restoredBytes::addAndGet)) {
       machine.restore(in);
+      machine.enterTerm(snapshot.at().getTerm());
       applied = snapshot.at();
       restored = new Restored(snapshot, commands, bytes.total());
     } finally {

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
+import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Command;
 import org.consulkv.state.LogCodec;
 import org.consulkv.state.Stamp;
@@ -47,6 +48,7 @@ public final class CommandCodec {
   private static final int STAMP = 4;
   private static final int OWNER = 5;
   private static final int AUTOMATIC = 6;
+  private static final int ATTEMPT = 7;
 
   /// All kinds of commands. A class of its own, which client agents never load.
   private static final class Kinds {
@@ -134,6 +136,31 @@ public final class CommandCodec {
     var mark = new MessageWriter();
     mark.flag(AUTOMATIC, true);
     return encoded.concat(Bytes.owning(mark.toByteArray()));
+  }
+
+  /// Adds the tag of an attempt to an encoded command.
+  public static Bytes tagged(Bytes encoded, AttemptTag tag) {
+    var out = new MessageWriter();
+    int start = out.begin(ATTEMPT);
+    LogCodec.writeAttemptTag(tag, out);
+    out.end(start);
+    return encoded.concat(Bytes.owning(out.toByteArray()));
+  }
+
+  /// The tag that [#tagged] has added to a command of the log; null if it has none.
+  static @Nullable AttemptTag attempt(Bytes encoded) {
+    CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (WireFormat.getTagFieldNumber(tag) == ATTEMPT) {
+          return LogCodec.readAttemptTag(new MessageReader(in.readByteArray()));
+        }
+        in.skipField(tag);
+      }
+      return null;
+    } catch (IOException e) {
+      throw new Invariant.Broken("cannot decode a command in the log: " + e.getMessage());
+    }
   }
 
   /// Whether a command of the log has the mark of [#automatic].

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.StateMachine;
+import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Change;
 import org.consulkv.state.ChecksumHistory;
 import org.consulkv.state.Command;
@@ -30,11 +31,13 @@ import org.consulkv.state.kv.ChangeLog;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.restore.RestoreOutcome;
 import org.consulkv.state.restore.UploadDecoder;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
-/// applied command takes the next index, except [Command.RaiseVersion].
+/// applied command takes the next index, except [Command.RaiseVersion] and one that was meant for
+/// [another term][RecentOutcomes].
 ///
 /// A large rollback or sync is applied by a [BackgroundApply], and snapshots are provisional until
 /// it ends.
@@ -61,6 +64,7 @@ public final class Store implements StateMachine<Outcome> {
   private final int largeKeys;
   private final long changeLimitBytes;
   private final ChangeLog changes;
+  private final RecentOutcomes recent;
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
   private final UploadDecoder upload = new UploadDecoder();
@@ -103,6 +107,7 @@ public final class Store implements StateMachine<Outcome> {
   public Store(int changeLimit, long changeLimitBytes, Executor background) {
     database = new Database(Tables.SCHEMA, changeLimit, background);
     changes = new ChangeLog(changeLimit, changeLimitBytes);
+    recent = new RecentOutcomes(changeLimitBytes / 2);
     largeKeys = changeLimit / LARGE_COMMAND_DIVISOR;
     this.changeLimitBytes = changeLimitBytes;
   }
@@ -150,6 +155,11 @@ public final class Store implements StateMachine<Outcome> {
     return changes;
   }
 
+  /// The outcomes of the latest retryable writes.
+  public RecentOutcomes recentOutcomes() {
+    return recent;
+  }
+
   /// Summarizes the catalog of any snapshot.
   public CatalogDigests digests() {
     return digests;
@@ -193,10 +203,24 @@ public final class Store implements StateMachine<Outcome> {
     }
   }
 
+  @Override
+  public void enterTerm(long term) {
+    recent.enterTerm(term);
+  }
+
+  /// A tagged command that is applied, but not published yet.
+  private record Tagged(AttemptTag tag, long index, Outcome outcome) {}
+
   private List<Outcome> applyInOrder(List<Bytes> commands) {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
+    List<Tagged> tagged = new ArrayList<>(0);
     Transaction txn = database.begin();
     for (Bytes encoded : commands) {
+      AttemptTag tag = CommandCodec.attempt(encoded);
+      if (tag != null && tag.term() != recent.term()) {
+        outcomes.add(new Outcome.OtherTerm());
+        continue;
+      }
       LoggedCommand next = LoggedCommand.decode(encoded, texts);
       if (txn.pendingChanges() > MAX_PENDING_CHANGES) {
         publish(txn);
@@ -217,14 +241,23 @@ public final class Store implements StateMachine<Outcome> {
       } else {
         outcomes.add(next.apply(txn, historyUsage, upload));
       }
+      if (tag != null) {
+        tagged.add(new Tagged(tag, txn.index(), outcomes.getLast()));
+      }
     }
     publish(txn);
+    for (Tagged command : tagged) {
+      recent.add(command.tag(), command.index(), command.outcome());
+    }
     upload.clearIfAbandoned(txn.index());
     for (Outcome outcome : outcomes) {
       if (outcome instanceof HistoryOutcome.Purged purged) {
         changes.purge(purged.key().encoded(), purged.index());
         purgeIndex = purged.index();
+        recent.clear(txn.index());
         purgeObserver.run();
+      } else if (outcome instanceof RestoreOutcome.Restored) {
+        recent.clear(txn.index());
       }
     }
     return outcomes;
@@ -310,7 +343,9 @@ public final class Store implements StateMachine<Outcome> {
         background.awaitEnd();
       }
       historyUsage.clear();
+      recent.clear(Long.MAX_VALUE); // until the new index is known
       publish(database.begin(image));
+      recent.clear(snapshot().index());
       loads.incrementAndGet();
       purgeIndex = image.purgeIndex();
     } finally {

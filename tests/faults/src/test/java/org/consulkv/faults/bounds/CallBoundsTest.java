@@ -117,7 +117,7 @@ class CallBoundsTest {
 
   private Example example(String method) {
     return switch (method) {
-      case "api", "api.stream" ->
+      case "api", "api.attempt", "api.stream" ->
           Example.of(
               READ,
               secret ->
@@ -136,7 +136,7 @@ class CallBoundsTest {
           Example.of(
               "node \"n\" {policy=\"write\"}",
               secret -> Message.of(1, "n", 2, secret, 3, publicKey));
-      case "cluster.describe" -> Example.of(READ, _ -> Message.of());
+      case "cluster.describe", "write.position" -> Example.of(READ, _ -> Message.of());
       case "load.callers", "vitals.examine" ->
           Example.of("operator = \"read\"", secret -> Message.of(1, secret));
       case "keyring" -> Example.of("keyring = \"read\"", secret -> Message.of(1, 1, 5, secret));

@@ -294,7 +294,7 @@ class WaiterBoundsTest {
   /// returns data of the state.
   private Optional<IntFunction<Message>> waitingCall(String method, long index) {
     return switch (method) {
-      case "api", "api.stream" ->
+      case "api", "api.attempt", "api.stream" ->
           Optional.of(i -> {
             String target =
                 "/v1/kv/%s?recurse&index=%d&token=%s".formatted(prefix(i), index, token);

@@ -23,6 +23,7 @@ public record RegisterRoutes(String datacenter) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/catalog/register")
+        .with(Route.Trait.RETRYABLE)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
         .describe(
             "registerInCatalog", "Write a node, a service and checks to the catalog", ApiType.BOOL)
@@ -30,6 +31,7 @@ public record RegisterRoutes(String datacenter) {
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
         .at("/v1/catalog/deregister")
+        .with(Route.Trait.RETRYABLE)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
         .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
         .documentsBody(ApiType.DEREGISTRATION)

@@ -90,7 +90,7 @@ public final class KvRoutes {
     List.of(
             routes
                 .preferred("/v1/kv/{key}")
-                .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED)
+                .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED, Route.Trait.RETRYABLE)
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",
@@ -171,7 +171,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-renew/{key}")
-                .with(Route.Trait.HEARTBEAT)
+                .with(Route.Trait.HEARTBEAT, Route.Trait.RETRYABLE)
                 .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::renew)
                 .describe("renewKey", "Renew a key's TTL", ApiType.BOOL)
                 .takes(Parameter.TTL)

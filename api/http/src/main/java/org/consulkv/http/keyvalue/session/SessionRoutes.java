@@ -24,11 +24,13 @@ public record SessionRoutes(ReadHandler reading) {
     List.of(
             routes
                 .at("/v1/session/create")
+                .with(Route.Trait.RETRYABLE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::create)
                 .describe("createSession", "Create a session", ApiType.CREATED)
                 .documentsBody(ApiType.SESSION),
             routes
                 .at("/v1/session/destroy/{id}")
+                .with(Route.Trait.RETRYABLE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy)
                 .describe("destroySession", "End a session", ApiType.BOOL),
             routes

@@ -10,6 +10,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -55,6 +56,7 @@ public final class TxnRoutes {
   public void addTo(Routes routes, long maxBodyBytes) {
     routes
         .at("/v1/txn")
+        .with(Route.Trait.RETRYABLE)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
         .takes(Parameter.DETAILS, Parameter.STALE, Parameter.CONSISTENT)

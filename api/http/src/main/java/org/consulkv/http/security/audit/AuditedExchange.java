@@ -20,6 +20,7 @@ import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.jspecify.annotations.Nullable;
 
 /// Records a request in the audit log. Every response passes through its exchange, so no endpoint
@@ -181,6 +182,16 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   @Override
   public boolean returnForStreaming() {
     return completeIf(delegate.returnForStreaming());
+  }
+
+  @Override
+  public @Nullable AttemptReceipt receipt() {
+    return delegate.receipt();
+  }
+
+  @Override
+  public boolean returnAttempt(Throwable failure) {
+    return completeIf(delegate.returnAttempt(failure));
   }
 
   private boolean completeIf(boolean returned) {

@@ -15,12 +15,14 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessCheck;
@@ -133,7 +135,12 @@ public final class AgentlessOperations {
   ///
   /// @param registrant the process that must hold the instance; 0 for any
   public record Deregister(String serviceId, String checkId, long registrant)
-      implements Action<Void> {
+      implements RetryableAction.WithoutResult {
+    @Override
+    public void requireSuccess(Outcome outcome) {
+      // The command also succeeds if the instance has gone meanwhile.
+    }
+
     @Override
     public Permission permission(Context context) {
       return toWrite(owner(context));

@@ -19,8 +19,8 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.NameValidator;
-import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
@@ -51,7 +51,7 @@ public record AgentlessRegistration(
     List<Definition> checks,
     boolean replacesChecks,
     Registrant registrant)
-    implements Action<Void> {
+    implements RetryableAction.WithoutResult {
   /// The longest JSON of a definition.
   public static final int MAX_DEFINITION_BYTES = 8192;
 
@@ -152,6 +152,11 @@ public record AgentlessRegistration(
   public CompletableFuture<Void> run(Context context) {
     return CommandProposer.untilOwnersHold(() -> propose(context))
         .thenAccept(AgentlessRegistration::requireDone);
+  }
+
+  @Override
+  public void requireSuccess(Outcome outcome) {
+    requireDone(outcome);
   }
 
   private CompletableFuture<Outcome> propose(Context context) {

@@ -7,8 +7,8 @@ import org.consulkv.server.discovery.conflict.CatalogReplacements;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
-import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Command;
@@ -32,7 +32,8 @@ public final class CatalogWrites {
   ///
   /// @param automatic whether an agent repeats the change if it is lost, as anti-entropy does; see
   ///   [CommandProposer#automatic]
-  public record Change(CatalogCommand request, boolean automatic) implements Action<Void> {
+  public record Change(CatalogCommand request, boolean automatic)
+      implements RetryableAction.WithoutResult {
     @Override
     public void validate() {
       if (request instanceof Register register) {
@@ -60,6 +61,11 @@ public final class CatalogWrites {
     @Override
     public CompletableFuture<Void> run(Context context) {
       return run(context, context.store()::snapshot);
+    }
+
+    @Override
+    public void requireSuccess(Outcome outcome) {
+      requireApplied(outcome);
     }
 
     CompletableFuture<Void> run(Context context, Supplier<Snapshot> state) {

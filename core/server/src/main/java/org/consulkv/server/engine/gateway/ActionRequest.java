@@ -1,14 +1,19 @@
 package org.consulkv.server.engine.gateway;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RequestTrace.Phase;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
+import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +48,22 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
                     it -> envelope.trace.call(() -> action.run(it)), Thread::startVirtualThread)
             : envelope.trace.call(() -> runNow(context, history));
     AsyncErrors.whenDone(outcome, (value, failure) -> finish(value, failure, history, startNanos));
+  }
+
+  /// Completes with the result that the recorded outcome has had.
+  ///
+  /// @throws ApiException if there is none for this action and caller
+  void replay(AttemptReceipt receipt, Context context) {
+    Outcome outcome =
+        gateway
+            .engine()
+            .attempts()
+            .outcome(Objects.requireNonNull(receipt.found), context.caller().accessor());
+    if (!(action instanceof RetryableAction<R> retryable)) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "the inquiry is about another request");
+    }
+    receipt.isReplayed = true;
+    var _ = result.completeAsync(() -> retryable.resultOf(outcome, context), Runnable::run);
   }
 
   private CompletableFuture<R> runNow(Context context, History history) {

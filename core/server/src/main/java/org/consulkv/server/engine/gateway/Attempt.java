@@ -44,7 +44,8 @@ import org.consulkv.state.Reservation;
 /// no replicated state, and an action must throw only before its first change. Once an action has
 /// returned its future, [ActionRequest] allows another attempt for two failures only: there was no
 /// leader, so the command is not in the log, or a query has read keys that a large command has
-/// reserved. An unknown outcome is reported to the front end, and never retried.
+/// reserved. An unknown outcome is reported to the front end, which may ask about it with an
+/// [AttemptReceipt].
 ///
 /// **Retries are limited.** The two remedies for a denial, the read barrier and a refresh of the
 /// token, are recorded in the [History] and skipped if it has them, so the denial after them is
@@ -88,6 +89,10 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
   /// Repeats the request after the reservation that blocked it has ended, or sends it to the leader
   /// if this server lacks a leader or a usable state. Reports any other failure to the front end.
   void rerouteOrFail(RuntimeException failure) {
+    if (envelope.receipt != null && envelope.receipt.attempt().isInquiry()) {
+      fail(failure); // its agent decides whom to ask next
+      return;
+    }
     Reservation reservation = ReservationWait.causeOf(failure);
     Destination next = gateway.routing.afterFailure(this, failure);
     envelope.trace.enter(next == Destination.HERE ? Phase.EXECUTION : Phase.FORWARDING);
@@ -101,6 +106,9 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
   }
 
   private void fail(RuntimeException failure) {
+    if (envelope.receipt != null) {
+      envelope.receipt.isReplayed = false; // an earlier operation of the request may have set it
+    }
     if (PermissionDeniedException.isDenial(failure)
         && !(failure instanceof PermissionDeniedException)) {
       envelope.audit.denied(); // the Caller has reported a missing permission

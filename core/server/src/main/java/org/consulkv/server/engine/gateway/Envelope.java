@@ -40,6 +40,9 @@ public final class Envelope {
   private Consumer<Caller> guard = _ -> {};
   @Nullable Forward forward;
 
+  /// Null unless the request is a retryable write.
+  @Nullable AttemptReceipt receipt;
+
   /// The highest index of the state that the sender has seen; negative if the sender is a client of
   /// this server, which has seen what the server has answered.
   long seenIndex = -1;
@@ -119,6 +122,19 @@ public final class Envelope {
     return this;
   }
 
+  /// Runs the request as an attempt of a retryable write, or answers the inquiry about one.
+  ///
+  /// @param attempt null for an ordinary request
+  public Envelope attempting(@Nullable AttemptReceipt attempt) {
+    receipt = attempt;
+    return this;
+  }
+
+  /// Whether the request gets the response of its earlier run.
+  boolean isReplay() {
+    return receipt != null && receipt.found != null;
+  }
+
   /// For a request of another agent. A server that has lost its leader does not hold it, because
   /// the agent may reach one that has a leader.
   ///
@@ -189,6 +205,7 @@ public final class Envelope {
         of(secret, address, executor).auditedBy(audit).addressedTo(datacenter).guardedBy(guard);
     copy.trace = trace;
     copy.forward = forward;
+    copy.receipt = receipt;
     copy.known = known;
     copy.seenIndex = seenIndex;
     copy.isFromAgent = isFromAgent;

@@ -9,9 +9,12 @@ import org.consulkv.ports.Invariant;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Routing.Destination;
+import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.log.TermPosition;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Engine;
@@ -19,6 +22,7 @@ import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.state.Indexed;
@@ -48,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 /// - An operation runs only in an attempt that has itself routed and authorized it.
 /// - A query runs only after its request has passed the [ReadBarrier].
 /// - A request is charged to the limits once, however many attempts it takes.
+/// - A request with an [AttemptReceipt] changes the state only through a command with its tag, and
+///   an inquiry changes nothing.
 ///
 /// **Why they hold.** Only [#runOperation] starts an operation, and it needs an authenticated
 /// caller. That comes from the same attempt, or from an [Admitted], which only the gateway creates
@@ -107,12 +113,27 @@ public final class Gateway {
     try {
       if (meter != null) {
         meter.limit(envelope, engine().reads());
+        findAttempt(envelope.receipt);
       }
     } catch (RuntimeException refused) {
       new Attempt(this, envelope, admission, History.NONE).rerouteOrFail(refused);
       return;
     }
     start(envelope, admission, History.NONE);
+  }
+
+  /// Looks up the attempt of an inquiry. That precedes the authentication, because a write that is
+  /// lost must be repeated even if it will be denied. Only its agent knows its random ID.
+  private void findAttempt(@Nullable AttemptReceipt receipt) {
+    if (receipt != null && receipt.attempt().isInquiry() && receipt.found == null) {
+      receipt.isFinal = engine().attempts().leadsInTermOf(receipt.attempt());
+      receipt.found = engine().attempts().find(receipt.attempt());
+    }
+  }
+
+  /// The position for an attempt of a retryable write that starts now.
+  public TermPosition position() {
+    return engine().attempts().position();
   }
 
   /// The first step for a call that stays on this agent.
@@ -297,6 +318,13 @@ public final class Gateway {
       envelope.audit.concerns(operation::resources);
       operation.validate();
       Context context = engine().context(caller, envelope.secret, operation);
+      if (envelope.receipt != null) {
+        if (envelope.isReplay() && request instanceof ActionRequest<?> write) {
+          write.replay(envelope.receipt, context);
+          return;
+        }
+        context = within(envelope.receipt.attempt(), operation, context);
+      }
       Objects.requireNonNull(meter).admit(envelope, operation, context);
 
       if (history.barrier() == null
@@ -327,6 +355,18 @@ public final class Gateway {
     } catch (RuntimeException failure) {
       request.attempt(history).recover(failure);
     }
+  }
+
+  /// An attempt has no effect except through a tagged command, so any other action is refused.
+  private Context within(WriteAttempt attempt, Operation operation, Context context) {
+    Invariant.check(!attempt.isInquiry() || operation.isQuery(), "an inquiry runs its write");
+    if (operation.isQuery()) {
+      return context;
+    }
+    if (!(operation instanceof RetryableAction<?>)) {
+      throw new AttemptRefusedException(TermPosition.NONE);
+    }
+    return engine().within(attempt, context);
   }
 
   CompletableFuture<Freshness> barrier(Envelope envelope, QueryOptions options) {

@@ -53,7 +53,9 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
   /// @throws ApiException if it can neither run here nor be forwarded
   Destination choose(Envelope envelope, Placement placement, History history) {
     Forward forward = envelope.forward;
-    if (placement == Placement.AGENT || (placement == Placement.DATACENTER && isLocal(envelope))) {
+    if (placement == Placement.AGENT
+        || envelope.isReplay()
+        || (placement == Placement.DATACENTER && isLocal(envelope))) {
       return Destination.HERE;
     }
     if (forward == null || history.has(PARKED)) {

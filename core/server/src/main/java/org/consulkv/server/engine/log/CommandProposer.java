@@ -14,6 +14,7 @@ import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -71,6 +72,18 @@ public final class CommandProposer {
   private final boolean automatic;
   private final AtomicReference<@Nullable Pause> paused;
 
+  /// Null unless the commands belong to a [WriteAttempt].
+  private final @Nullable Tagging tagging;
+
+  private record Tagging(AttemptTag tag, Supplier<TermPosition> position) {
+    Outcome requireOwnTerm(Outcome outcome) {
+      if (outcome instanceof Outcome.OtherTerm) {
+        throw new AttemptRefusedException(position.get());
+      }
+      return outcome;
+    }
+  }
+
   private record Pause(BooleanSupplier condition, String reason) {}
 
   public CommandProposer(
@@ -89,10 +102,11 @@ public final class CommandProposer {
     withoutWaiting = leaderWait.unless(() -> true);
     this.queue = queue;
     automatic = false;
+    tagging = null;
     paused = new AtomicReference<>();
   }
 
-  private CommandProposer(CommandProposer other) {
+  private CommandProposer(CommandProposer other, boolean automatic, @Nullable Tagging tagging) {
     snapshots = other.snapshots;
     memory = other.memory;
     upgrade = other.upgrade;
@@ -100,7 +114,8 @@ public final class CommandProposer {
     leaderWait = other.leaderWait;
     withoutWaiting = other.withoutWaiting;
     queue = other.queue;
-    automatic = true;
+    this.automatic = automatic;
+    this.tagging = tagging;
     paused = other.paused;
   }
 
@@ -108,7 +123,19 @@ public final class CommandProposer {
   /// for commands that agents repeat if their effect is lost. Unlike a client's write, such a
   /// command is no change that a conditional restore (`RestoreCommand.Copy`) has to preserve.
   public CommandProposer automatic() {
-    return new CommandProposer(this);
+    return new CommandProposer(this, true, tagging);
+  }
+
+  /// Returns a proposer whose [#propose] logs the tag with each command, and fails with an
+  /// [AttemptRefusedException] if one gets into an entry of another term.
+  CommandProposer tagging(AttemptTag tag, Supplier<TermPosition> position) {
+    return new CommandProposer(this, automatic, new Tagging(tag, position));
+  }
+
+  /// Whether the condition of [#pauseWhile] holds.
+  boolean isPaused() {
+    Pause pause = paused.get();
+    return pause != null && pause.condition().getAsBoolean();
   }
 
   /// Acknowledges no command of a client while the condition holds. A snapshot that is taken after
@@ -163,9 +190,15 @@ public final class CommandProposer {
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
+    if (tagging != null) {
+      encoded = CommandCodec.tagged(encoded, tagging.tag());
+    }
     CompletableFuture<Outcome> outcome =
         submit(logged, caller, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
     memory.reserve(bytes, outcome);
+    if (tagging != null) {
+      outcome = outcome.thenApply(tagging::requireOwnTerm);
+    }
     return pause == null ? outcome : outcome.thenApply(it -> unlessPaused(pause, it));
   }
 

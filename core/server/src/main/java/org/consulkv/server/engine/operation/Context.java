@@ -27,8 +27,15 @@ public final class Context {
   private final String secret;
   private final Snapshot snapshot;
   private final Engine engine;
+  private final CommandProposer proposer;
 
   Context(Caller caller, String secret, Snapshot snapshot, Engine engine) {
+    this(caller, secret, snapshot, engine, engine.proposer);
+  }
+
+  Context(
+      Caller caller, String secret, Snapshot snapshot, Engine engine, CommandProposer proposer) {
+    this.proposer = proposer;
     this.secret = secret;
     this.caller = caller;
     this.snapshot = snapshot;
@@ -53,7 +60,7 @@ public final class Context {
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
-        grants -> engine.proposer.propose(command, caller.id(), caller::accessor, grants);
+        grants -> proposer.propose(command, caller.id(), caller::accessor, grants);
     return propose
         .apply(List.of())
         .thenCompose(outcome ->
@@ -79,7 +86,7 @@ public final class Context {
 
   /// For commands that [#propose] does not fit, such as those with conditions on owners.
   public CommandProposer proposer() {
-    return engine.proposer;
+    return proposer;
   }
 
   /// Has the latest state, which may be newer than [#snapshot].

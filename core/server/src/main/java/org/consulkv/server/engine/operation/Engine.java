@@ -9,6 +9,8 @@ import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.log.WriteAttempt;
+import org.consulkv.server.engine.log.WriteAttempts;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
@@ -36,6 +38,7 @@ public final class Engine {
   final Capabilities capabilities;
   private final BlockingQueries blocking;
   private final Timers timers;
+  private final WriteAttempts attempts;
 
   /// @param cluster returns the identity of the cluster
   public Engine(
@@ -65,12 +68,28 @@ public final class Engine {
     this.cluster = cluster;
     this.clock = clock;
     this.random = random;
+    attempts = new WriteAttempts(store, reads, proposer, cluster);
   }
 
   /// @throws UnusableStateException if the operation needs the state, and that is not valid
   public Context context(Caller caller, String secret, Operation operation) {
     Snapshot state = operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot();
     return new Context(caller, secret, operation.isQuery() ? state.guarded() : state, this);
+  }
+
+  /// The same context, whose commands belong to an attempt; see [WriteAttempts#proposerFor].
+  public Context within(WriteAttempt attempt, Context context) {
+    Caller caller = context.caller();
+    return new Context(
+        caller,
+        context.secret(),
+        context.snapshot(),
+        this,
+        attempts.proposerFor(attempt, caller.accessor()));
+  }
+
+  public WriteAttempts attempts() {
+    return attempts;
   }
 
   /// The same context on the state before its reservation.

@@ -70,6 +70,13 @@ public final class ProbePermissions {
     return authorize(outcome, caller, propose, denied, List.of(), MAX_ATTEMPTS);
   }
 
+  /// @throws ApiException if a value was refused because it is no valid target of its key's probe
+  public static void requireValid(Outcome outcome) {
+    if (outcome instanceof ProbeGuard.InvalidValue(String message)) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, message);
+    }
+  }
+
   private CompletableFuture<Outcome> authorize(
       Outcome outcome,
       Authorizer caller,
@@ -77,9 +84,7 @@ public final class ProbePermissions {
       BiFunction<Key, Denial, Outcome> denied,
       List<Ownership> granted,
       int attempts) {
-    if (outcome instanceof ProbeGuard.InvalidValue(String message)) {
-      throw new ApiException(ErrorKind.BAD_REQUEST, message);
-    }
+    requireValid(outcome);
     if (!(outcome instanceof ProbeGuard.Unauthorized(var keys))) {
       return CompletableFuture.completedFuture(outcome);
     }

@@ -8,6 +8,8 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
@@ -85,6 +87,15 @@ public final class KvWrites {
     }
   }
 
+  /// A write of one command, whose result is false if that was refused.
+  public interface Conditional extends OfKey<Boolean>, RetryableAction<Boolean> {
+    @Override
+    default Boolean resultOf(Outcome outcome, Context context) {
+      ProbePermissions.requireValid(outcome);
+      return isDone(outcome);
+    }
+  }
+
   /// Sets a value, with or without a comparison or a lock.
   ///
   /// @param ttl zero for none
@@ -92,7 +103,7 @@ public final class KvWrites {
   /// @param binding null to keep the checks that the key has
   public record Put(
       KvCommand.ValueWrite write, Duration ttl, boolean reportsFence, @Nullable Binding binding)
-      implements OfKey<KvOutcome> {
+      implements OfKey<KvOutcome>, RetryableAction<KvOutcome> {
     public Put(KvCommand.ValueWrite write) {
       this(write, Duration.ZERO, false, null);
     }
@@ -119,6 +130,12 @@ public final class KvWrites {
       return propose(context).thenApply(KvWrites::checked);
     }
 
+    @Override
+    public KvOutcome resultOf(Outcome outcome, Context context) {
+      ProbePermissions.requireValid(outcome);
+      return checked(outcome);
+    }
+
     private CompletableFuture<Outcome> propose(Context context) {
       if (write instanceof KvCommand.Lock && context.capability(LockDelays.class).isActive(key())) {
         return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
@@ -136,7 +153,7 @@ public final class KvWrites {
   }
 
   /// Replaces the checks of a key that exists.
-  public record Bind(Key key, Binding binding) implements OfKey<Boolean> {
+  public record Bind(Key key, Binding binding) implements Conditional {
     @Override
     public Permission permission(Context context) {
       return KvPermissions.write(key, false).and(toBind(context, binding));
@@ -149,7 +166,7 @@ public final class KvWrites {
   }
 
   /// Deletes a key, or all keys with this prefix.
-  public record Delete(Key key, boolean recurse) implements OfKey<Boolean> {
+  public record Delete(Key key, boolean recurse) implements Conditional {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       if (!recurse) {
@@ -160,7 +177,7 @@ public final class KvWrites {
   }
 
   /// Deletes a key if it has this ModifyIndex.
-  public record DeleteCas(Key key, long expectedIndex) implements OfKey<Boolean> {
+  public record DeleteCas(Key key, long expectedIndex) implements Conditional {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       return done(context, new KvCommand.DeleteCas(key, expectedIndex));
@@ -170,7 +187,7 @@ public final class KvWrites {
   /// Restarts the TTL of a key.
   ///
   /// @param ttl zero for the one that the key has
-  public record Renew(Key key, Duration ttl) implements OfKey<Boolean> {
+  public record Renew(Key key, Duration ttl) implements Conditional {
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -251,9 +268,11 @@ public final class KvWrites {
   }
 
   private static CompletableFuture<Boolean> done(Context context, Command command) {
-    return context
-        .propose(command)
-        .thenApply(outcome -> !(checked(outcome) instanceof KvOutcome.Refused));
+    return context.propose(command).thenApply(KvWrites::isDone);
+  }
+
+  private static boolean isDone(Outcome outcome) {
+    return !(checked(outcome) instanceof KvOutcome.Refused);
   }
 
   private static KvOutcome checked(Outcome outcome) {

@@ -10,14 +10,17 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionOutcome;
 import org.consulkv.state.session.SessionQueries;
 
 /// The operations on sessions. Their permission is the one for the session's node. Ids are as the
@@ -26,7 +29,8 @@ public final class SessionOperations {
   private SessionOperations() {}
 
   /// Creates a session. Its TTL starts when the command has been applied.
-  public record Create(NewSession session, NodeChoice choice) implements Action<SessionId> {
+  public record Create(NewSession session, NodeChoice choice)
+      implements RetryableAction<SessionId> {
     public Create(NewSession session) {
       this(session, NodeChoice.GIVEN);
     }
@@ -53,16 +57,22 @@ public final class SessionOperations {
       NewSession placed = choice.place(session, context.snapshot());
       return context
           .capability(Sessions.class)
-          .create(placed, context.caller().id())
+          .create(placed, context.caller().id(), context.proposer())
           .thenApply(id -> {
             audit.concerns(() -> List.of("node:" + placed.node(), "session:" + id.text()));
             return id;
           });
     }
+
+    /// The timer needs no start, because each leader starts those of all sessions.
+    @Override
+    public SessionId resultOf(Outcome outcome, Context context) {
+      return Sessions.expect(outcome, SessionOutcome.Created.class).id();
+    }
   }
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
-  public record Destroy(String id) implements Action<Void> {
+  public record Destroy(String id) implements RetryableAction.WithoutResult {
     /// Others wait for its locks. The limit of its token has already counted its creation.
     @Override
     public boolean isEssential(Context context) {
@@ -85,7 +95,14 @@ public final class SessionOperations {
       // A missing session needs no permission, so its end must not be written to the log.
       return SessionId.parse(id).isPresent() && find(context, id).isEmpty()
           ? CompletableFuture.completedFuture(null)
-          : context.capability(Sessions.class).destroy(id, context.caller().id());
+          : context
+              .capability(Sessions.class)
+              .destroy(id, context.caller().id(), context.proposer());
+    }
+
+    @Override
+    public void requireSuccess(Outcome outcome) {
+      var _ = Sessions.expect(outcome, SessionOutcome.Destroyed.class);
     }
   }
 

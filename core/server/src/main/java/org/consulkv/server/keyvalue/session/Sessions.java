@@ -68,7 +68,8 @@ public final class Sessions {
   /// Creates a session. Its TTL starts when the command has been applied.
   ///
   /// @return the id; fails with an [ApiException]
-  public CompletableFuture<SessionId> create(NewSession request, CallerId caller) {
+  public CompletableFuture<SessionId> create(
+      NewSession request, CallerId caller, CommandProposer proposer) {
     Session session;
     try {
       session = SessionValidator.check(request, unusedId(), minTtl);
@@ -77,15 +78,16 @@ public final class Sessions {
     }
     // A session with checks can only follow the registration that has created the node.
     return AgentlessNode.hasName(session.node()) && session.dependencies().isEmpty()
-        ? virtualNode.create(caller).thenCompose(_ -> propose(session, caller))
-        : propose(session, caller);
+        ? virtualNode.create(caller).thenCompose(_ -> propose(session, caller, proposer))
+        : propose(session, caller, proposer);
   }
 
-  private CompletableFuture<SessionId> propose(Session session, CallerId caller) {
-    return writes
+  private CompletableFuture<SessionId> propose(
+      Session session, CallerId caller, CommandProposer proposer) {
+    return proposer
         .propose(new SessionCommand.Create(session), caller)
         .thenApply(outcome -> {
-          expect(outcome, SessionOutcome.Created.class);
+          var _ = expect(outcome, SessionOutcome.Created.class);
           restart(session);
           return session.id();
         });
@@ -94,14 +96,14 @@ public final class Sessions {
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
   ///
   /// @param id as the client wrote it
-  public CompletableFuture<Void> destroy(String id, CallerId caller) {
+  public CompletableFuture<Void> destroy(String id, CallerId caller, CommandProposer proposer) {
     Optional<SessionId> parsed = SessionId.parse(id);
     if (parsed.isEmpty()) {
       return CompletableFuture.failedFuture(
           new ApiException(ErrorKind.REFUSED, "apply failed: " + SessionId.MALFORMED));
     }
     return destroyed(
-        parsed.get(), writes.propose(new SessionCommand.Destroy(parsed.get()), caller));
+        parsed.get(), proposer.propose(new SessionCommand.Destroy(parsed.get()), caller));
   }
 
   /// Restarts the TTL of a session. Call it on the leader, after a read barrier.
@@ -178,7 +180,7 @@ public final class Sessions {
 
   private CompletableFuture<Void> destroyed(SessionId id, CompletableFuture<Outcome> answer) {
     return answer.thenAccept(outcome -> {
-      expect(outcome, SessionOutcome.Destroyed.class);
+      var _ = expect(outcome, SessionOutcome.Destroyed.class);
       timers.stop(id);
     });
   }
@@ -207,12 +209,13 @@ public final class Sessions {
     return id;
   }
 
-  private static void expect(Outcome outcome, Class<? extends Outcome> expected) {
+  static <T extends Outcome> T expect(Outcome outcome, Class<T> expected) {
     if (outcome instanceof Outcome.Failed failed) {
       throw new ApiException(ErrorKind.REFUSED, "apply failed: " + failed.message());
     }
     if (!expected.isInstance(outcome)) {
       throw new IllegalStateException("unexpected outcome of a session command: " + outcome);
     }
+    return expected.cast(outcome);
   }
 }

@@ -51,6 +51,11 @@ public final class Transactions {
     this.limit = limit;
   }
 
+  /// Returns a copy that uses the proposer of a request.
+  Transactions through(CommandProposer proposer) {
+    return new Transactions(proposer, state, lockDelays, probes, limit);
+  }
+
   /// Returns the transaction.
   ///
   /// @throws ApiException if it has too many operations
@@ -142,7 +147,7 @@ public final class Transactions {
         : Optional.empty();
   }
 
-  private static TxnOutcome outcome(Outcome outcome) {
+  static TxnOutcome outcome(Outcome outcome) {
     return switch (outcome) {
       case TxnOutcome done -> done;
       case Outcome.Failed failed ->

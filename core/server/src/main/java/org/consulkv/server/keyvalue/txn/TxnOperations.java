@@ -3,12 +3,14 @@ package org.consulkv.server.keyvalue.txn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
@@ -21,7 +23,7 @@ public final class TxnOperations {
   private TxnOperations() {}
 
   /// Applies all parts or none. One that only reads runs on any server, after a barrier.
-  public record Run(TxnCommand transaction) implements Action<TxnResult> {
+  public record Run(TxnCommand transaction) implements RetryableAction<TxnResult> {
     @Override
     public boolean isQuery() {
       return transaction.readOnly();
@@ -77,7 +79,10 @@ public final class TxnOperations {
                     ? transactions.read(context.snapshot(), transaction)
                     : new TxnOutcome.RolledBack(denied));
       } else {
-        outcome = transactions.write(rules, transaction, caller.id(), caller::accessor);
+        outcome =
+            transactions
+                .through(context.proposer())
+                .write(rules, transaction, caller.id(), caller::accessor);
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
           outcome = outcome.thenCompose(context::afterSettling);
         }
@@ -90,6 +95,12 @@ public final class TxnOperations {
         return new TxnResult(done, rules);
       });
     }
+
+    @Override
+    public TxnResult resultOf(Outcome outcome, Context context) {
+      ProbePermissions.requireValid(outcome);
+      return new TxnResult(Transactions.outcome(outcome), context.caller().authorizer());
+    }
   }
 
   /// Finds out whether the results of a transaction with writes may be longer than a limit. After
@@ -97,7 +108,13 @@ public final class TxnOperations {
   ///
   /// @param requestBytes the length of the request
   public record MayExceed(long limitBytes, TxnCommand transaction, long requestBytes)
-      implements Action<Boolean> {
+      implements RetryableAction<Boolean> {
+    /// A recorded outcome is short.
+    @Override
+    public Boolean resultOf(Outcome outcome, Context context) {
+      return false;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE; // false for a transaction that would be denied

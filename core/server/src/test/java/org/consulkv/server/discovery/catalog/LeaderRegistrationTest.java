@@ -54,10 +54,14 @@ class LeaderRegistrationTest {
   @Test
   void newLeaderCanHoldSessionsWithTheDefaultCheck() {
     assertThat(
-            node.server.capability(Sessions.class).create(NewSession.of("node1"), CallerId.SYSTEM))
+            node.server
+                .capability(Sessions.class)
+                .create(NewSession.of("node1"), CallerId.SYSTEM, node.server.writes()))
         .isCompleted();
     assertThat(
-            node.server.capability(Sessions.class).create(NewSession.of("other"), CallerId.SYSTEM))
+            node.server
+                .capability(Sessions.class)
+                .create(NewSession.of("other"), CallerId.SYSTEM, node.server.writes()))
         .isCompletedExceptionally();
   }
 

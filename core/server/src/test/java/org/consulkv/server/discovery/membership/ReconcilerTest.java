@@ -80,7 +80,7 @@ class ReconcilerTest {
         leader
             .server
             .capability(Sessions.class)
-            .create(NewSession.of("web1"), CallerId.SYSTEM)
+            .create(NewSession.of("web1"), CallerId.SYSTEM, leader.server.writes())
             .join();
     leader.lock("lock", session.toString());
     pool.is("web1", Status.FAILED);
@@ -338,7 +338,7 @@ class ReconcilerTest {
         leader
             .server
             .capability(Sessions.class)
-            .create(NewSession.of("web1"), CallerId.SYSTEM)
+            .create(NewSession.of("web1"), CallerId.SYSTEM, leader.server.writes())
             .join();
     leader.lock("lock", session.toString());
     expire(5);

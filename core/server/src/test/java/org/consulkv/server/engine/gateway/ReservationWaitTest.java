@@ -177,7 +177,10 @@ class ReservationWaitTest {
 
   private String session() {
     var sessions = node.server.capability(Sessions.class);
-    return sessions.create(NewSession.of("node1"), CallerId.SYSTEM).join().text();
+    return sessions
+        .create(NewSession.of("node1"), CallerId.SYSTEM, node.server.writes())
+        .join()
+        .text();
   }
 
   @Test

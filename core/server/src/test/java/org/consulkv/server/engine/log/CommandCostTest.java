@@ -64,7 +64,10 @@ class CommandCostTest {
   @Test
   void endingASessionCostsItsLocksAlsoThroughItsNode() {
     SessionId session =
-        node.server.capability(Sessions.class).create(ASKED, CallerId.SYSTEM).join();
+        node.server
+            .capability(Sessions.class)
+            .create(ASKED, CallerId.SYSTEM, node.server.writes())
+            .join();
     var destroy = new SessionCommand.Destroy(session);
     var deregister = new CatalogCommand.Deregister("node1", "", "");
     assertThat(List.of(cost(destroy), cost(deregister))).allMatch(cost -> cost < 10);

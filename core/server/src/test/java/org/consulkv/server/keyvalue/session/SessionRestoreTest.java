@@ -20,10 +20,17 @@ class SessionRestoreTest {
   void expireAfterARestore() throws IOException {
     var session =
         new NewSession("node1", "", Duration.ZERO, "", "10s", List.of(), List.of(), List.of());
-    var id = node.server.capability(Sessions.class).create(session, CallerId.SYSTEM).join();
+    var id =
+        node.server
+            .capability(Sessions.class)
+            .create(session, CallerId.SYSTEM, node.server.writes())
+            .join();
     var image = new ByteArrayOutputStream();
     node.store.capture().writeTo(image);
-    node.server.capability(Sessions.class).destroy(id.text(), CallerId.SYSTEM).join();
+    node.server
+        .capability(Sessions.class)
+        .destroy(id.text(), CallerId.SYSTEM, node.server.writes())
+        .join();
     node.store.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(sessions()).isEqualTo(1);
     node.time.advance(Duration.ofSeconds(85));

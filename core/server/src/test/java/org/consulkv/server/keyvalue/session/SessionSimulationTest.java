@@ -59,7 +59,12 @@ class SessionSimulationTest {
     var asked =
         new NewSession(
             "node1", "", lockDelay, "", ttl.toSeconds() + "s", List.of(), List.of(), List.of());
-    String id = node.server.capability(Sessions.class).create(asked, CallerId.SYSTEM).join().text();
+    String id =
+        node.server
+            .capability(Sessions.class)
+            .create(asked, CallerId.SYSTEM, node.server.writes())
+            .join()
+            .text();
     timings.put(id, new Timing(ttl, lockDelay, node.time.nanos()));
   }
 
@@ -76,7 +81,10 @@ class SessionSimulationTest {
     if (leads && !timings.isEmpty()) {
       String id = gen.oneOf(known());
       ends(id, held());
-      node.server.capability(Sessions.class).destroy(id, CallerId.SYSTEM).join();
+      node.server
+          .capability(Sessions.class)
+          .destroy(id, CallerId.SYSTEM, node.server.writes())
+          .join();
       timings.remove(id);
     }
   }

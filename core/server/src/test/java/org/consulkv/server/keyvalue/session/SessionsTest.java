@@ -111,7 +111,7 @@ class SessionsTest {
     String id = create("", "", Duration.ofSeconds(15));
     String other = create("", "", Duration.ZERO);
     node.lock("a", id);
-    sessions.destroy(id, CallerId.SYSTEM).join();
+    sessions.destroy(id, CallerId.SYSTEM, node.server.writes()).join();
     assertThat(node.lock("a", other)).isFalse();
     assertThat(node.put("a", "plain writes are allowed")).isTrue();
     assertThat(node.lock("b", other)).isTrue();
@@ -127,7 +127,7 @@ class SessionsTest {
     String other = create("", "", Duration.ZERO);
     node.lock("a", id);
     assertThat(node.unlock("a", id)).isTrue();
-    sessions.destroy(id, CallerId.SYSTEM).join();
+    sessions.destroy(id, CallerId.SYSTEM, node.server.writes()).join();
     assertThat(node.lock("a", other)).isTrue();
   }
 
@@ -136,7 +136,7 @@ class SessionsTest {
     String id = create("", "", Duration.ofHours(1));
     assertThat(only().lockDelay()).isEqualTo(Duration.ofHours(1));
     node.lock("a", id);
-    sessions.destroy(id, CallerId.SYSTEM).join();
+    sessions.destroy(id, CallerId.SYSTEM, node.server.writes()).join();
     String other = create("", "", Duration.ZERO);
     node.time.advance(Duration.ofSeconds(60).minusNanos(1));
     assertThat(node.lock("a", other)).isFalse();
@@ -176,14 +176,16 @@ class SessionsTest {
   void haveUuidsAsIds() {
     assertThatThrownBy(() -> sessions.renew("nosuch"))
         .hasMessage("failed session lookup: index error: UUID must be 36 characters");
-    assertThat(sessions.destroy("nosuch", CallerId.SYSTEM))
+    assertThat(sessions.destroy("nosuch", CallerId.SYSTEM, node.server.writes()))
         .failsWithin(0, SECONDS)
         .withThrowableThat()
         .havingCause()
         .withMessage(
             "apply failed: failed session lookup: index error: UUID must be 36 characters");
     assertThat(sessions.renew("8b2e5c7a-1111-2222-3333-444455556666")).isEmpty();
-    assertThat(sessions.destroy("8b2e5c7a-1111-2222-3333-444455556666", CallerId.SYSTEM))
+    assertThat(
+            sessions.destroy(
+                "8b2e5c7a-1111-2222-3333-444455556666", CallerId.SYSTEM, node.server.writes()))
         .isCompleted();
   }
 
@@ -192,7 +194,7 @@ class SessionsTest {
     int before = node.time.pending();
     String id = create("10s", "", Duration.ZERO);
     assertThat(node.time.pending()).isEqualTo(before + 1);
-    sessions.destroy(id, CallerId.SYSTEM).join();
+    sessions.destroy(id, CallerId.SYSTEM, node.server.writes()).join();
     assertThat(node.time.pending()).isEqualTo(before);
   }
 
@@ -203,7 +205,9 @@ class SessionsTest {
   private CompletableFuture<String> createFuture(String ttl, String behavior, Duration lockDelay) {
     var asked =
         new NewSession("node1", "s", lockDelay, behavior, ttl, List.of(), List.of(), List.of());
-    return sessions.create(asked, CallerId.SYSTEM).thenApply(Object::toString);
+    return sessions
+        .create(asked, CallerId.SYSTEM, node.server.writes())
+        .thenApply(Object::toString);
   }
 
   private List<String> alive() {

@@ -56,7 +56,10 @@ class TransactionsTest {
     String holder = session(Duration.ofSeconds(10));
     String other = session(Duration.ZERO);
     node.lock("a", holder);
-    node.server.capability(Sessions.class).destroy(holder, CallerId.SYSTEM).join();
+    node.server
+        .capability(Sessions.class)
+        .destroy(holder, CallerId.SYSTEM, node.server.writes())
+        .join();
 
     assertThat(write(set("b"), kv(KvVerb.LOCK, "a", other)))
         .isEqualTo(
@@ -99,7 +102,11 @@ class TransactionsTest {
 
   private String session(Duration lockDelay) {
     var asked = new NewSession("node1", "", lockDelay, "", "", List.of(), List.of(), List.of());
-    return node.server.capability(Sessions.class).create(asked, CallerId.SYSTEM).join().text();
+    return node.server
+        .capability(Sessions.class)
+        .create(asked, CallerId.SYSTEM, node.server.writes())
+        .join()
+        .text();
   }
 
   private static TxnOp set(String key) {

@@ -1,0 +1,105 @@
+package org.consulkv.server.engine.log;
+
+import java.util.function.Supplier;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.AttemptTag;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.store.RecentOutcomes;
+import org.consulkv.state.store.RecentOutcomes.Finding;
+import org.consulkv.state.store.Store;
+
+/// The server's side of retryable writes: decides whether a [WriteAttempt] may be proposed, and
+/// what became of one. [RecentOutcomes] explains why the answers are right.
+///
+/// Threading: thread-safe, and cheap enough for every write.
+public final class WriteAttempts {
+  private final Store store;
+  private final ReplicaStatus replica;
+  private final CommandProposer writes;
+  private final Supplier<String> cluster;
+
+  /// @param cluster returns the identity of the cluster
+  public WriteAttempts(
+      Store store, ReplicaStatus replica, CommandProposer writes, Supplier<String> cluster) {
+    this.store = store;
+    this.replica = replica;
+    this.writes = writes;
+    this.cluster = cluster;
+  }
+
+  /// The position for a new attempt; [TermPosition#NONE] while a server of release 2.0 could be in
+  /// the cluster, because it would apply the command in any term.
+  public TermPosition position() {
+    Snapshot state = store.snapshot();
+    return replica.hasValidState() && state.version() >= StateVersion.RETRYABLE_WRITES
+        ? new TermPosition(
+            Timeline.hash(cluster.get(), 1) | 1, store.recentOutcomes().term(), state.index())
+        : TermPosition.NONE;
+  }
+
+  /// Returns the proposer for the commands of an attempt. They get higher indexes than that of the
+  /// attempt's position, also if the servers have returned to a copy of their data.
+  ///
+  /// @param accessor of the caller's token
+  /// @throws AttemptRefusedException if the attempt is not for the present term
+  public CommandProposer proposerFor(WriteAttempt attempt, String accessor) {
+    TermPosition now = position();
+    TermPosition after = attempt.after();
+    if (!now.permitsAttempts()
+        || after.cluster() != now.cluster()
+        || after.term() != now.term()
+        || Long.compareUnsigned(after.index(), now.index()) > 0) {
+      throw new AttemptRefusedException(now);
+    }
+    return writes.tagging(
+        new AttemptTag(attempt.agent(), attempt.number(), after.term(), tokenOf(accessor)),
+        this::position);
+  }
+
+  /// Returns the record of an attempt that was applied.
+  ///
+  /// @throws AttemptRefusedException if it is lost for good
+  /// @throws ApiException if this server cannot tell
+  public Finding.Applied find(WriteAttempt attempt) {
+    TermPosition after = attempt.after();
+    if (!after.permitsAttempts() || position().cluster() != after.cluster()) {
+      throw unknown();
+    }
+    return switch (store
+        .recentOutcomes()
+        .find(attempt.agent(), attempt.number(), after.term(), after.index())) {
+      case Finding.Applied applied -> applied;
+      case Finding.Lost _ -> throw new AttemptRefusedException(position());
+      case Finding.Unknown _ -> throw unknown();
+    };
+  }
+
+  /// Returns the outcome of an applied attempt to the token that has made it.
+  ///
+  /// @throws ApiException if it was not kept, or must not be acknowledged
+  public Outcome outcome(Finding.Applied applied, String accessor) {
+    Outcome outcome = applied.outcome();
+    if (outcome == null || applied.token() != tokenOf(accessor) || writes.isPaused()) {
+      throw unknown();
+    }
+    return outcome;
+  }
+
+  /// Whether this server still leads in the term of an attempt, so that no election is about to
+  /// decide it.
+  public boolean leadsInTermOf(WriteAttempt attempt) {
+    return replica.leads() && store.recentOutcomes().term() == attempt.after().term();
+  }
+
+  private static long tokenOf(String accessor) {
+    return Timeline.hash(accessor, 1);
+  }
+
+  private static ApiException unknown() {
+    return new ApiException(
+        ErrorKind.UNKNOWN_OUTCOME, "the outcome of the write is not known here");
+  }
+}
