@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.OperationsCodec;
@@ -18,7 +19,8 @@ final class OperationFrames {
             false,
             false,
             new OperationsCodec.Fence("", 0),
-            0));
+            0,
+            Optional.empty()));
   }
 
   /// Calls the handler of a server directly.
