@@ -156,6 +156,7 @@ public final class LocalState implements CheckListener {
     Set<String> removed = new TreeSet<>(FoldedName.ORDER);
     synchronized (this) {
       LocalService old = services.put(service.id(), service);
+      unsynced.cancelRemoval(new OfService(service.id()), check -> checks.containsKey(check.id()));
       if (old == null
           || !old.service().equals(service.service())
           || !old.token().equals(service.token())) {
@@ -252,14 +253,12 @@ public final class LocalState implements CheckListener {
         return Optional.empty();
       }
       removed = new TreeSet<>(idsOf(id));
-      for (String check : removed) {
-        remove(check, caller);
-        unsynced.remove(new OfCheck(check)); // the catalog removes it with its service
-      }
+      removed.forEach(check -> remove(check, caller));
       unsynced.addRemoved(
           new OfService(id),
           service.service().name(),
           removalTokens(plan().token(service), caller));
+      removed.forEach(check -> unsynced.implyRemoval(new OfCheck(check), new OfService(id)));
     }
     changes.services(Set.of(id));
     changes.checksOf(id);

@@ -1,5 +1,6 @@
 package org.consulkv.registry.local;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The items that differ from the catalog: the node, changed services and checks, and removed ones.
@@ -44,6 +46,9 @@ final class UnsyncedItems {
 
   /// The items that the agent's token has taken out of discovery since they last changed.
   private final Set<CatalogItem> withdrawn = new HashSet<>();
+
+  /// The removed checks that the catalog drops with the removal of their service, by that service.
+  private final Map<CatalogItem, List<CatalogItem>> impliedRemovals = new HashMap<>();
 
   /// Adds an item whose definition or token was changed locally.
   ///
@@ -81,6 +86,27 @@ final class UnsyncedItems {
     }
   }
 
+  /// Leaves the removal of a check to that of its service, which must have been added.
+  void implyRemoval(CatalogItem check, CatalogItem service) {
+    if (versions.containsKey(check) && versions.containsKey(service)) {
+      impliedRemovals.computeIfAbsent(service, _ -> new ArrayList<>()).add(check);
+    }
+    remove(check);
+  }
+
+  /// Call it before a service is added again. Its removal may then never be written, so its former
+  /// checks need their own.
+  ///
+  /// @param exists tests whether a check has been added again
+  void cancelRemoval(CatalogItem service, Predicate<CatalogItem> exists) {
+    for (CatalogItem check : impliedRemovals.getOrDefault(service, List.of())) {
+      if (!exists.test(check)) {
+        addRemoved(check, owner(service), removalTokens(service));
+      }
+    }
+    impliedRemovals.remove(service);
+  }
+
   /// The owner of a removed item; empty for the node, and for an item that only the catalog had.
   String owner(CatalogItem item) {
     return owners.getOrDefault(item, "");
@@ -105,6 +131,7 @@ final class UnsyncedItems {
     suspended.remove(item);
     outdated.remove(item);
     withdrawn.remove(item);
+    impliedRemovals.remove(item);
     versions.remove(item);
   }
 

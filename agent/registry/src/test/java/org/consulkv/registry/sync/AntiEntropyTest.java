@@ -79,6 +79,22 @@ class AntiEntropyTest {
     assertThat(catalog.changes - before).as("no removal of what was never written").isEqualTo(1);
   }
 
+  @Test
+  void removesTheFormerChecksOfAServiceThatReturnsBeforeItsRemovalIsWritten() {
+    var limited = new SimulatedAgent();
+    var catalog = new LimitedCatalog(limited.catalog);
+    limited.started(Runnable::run, catalog);
+    limited.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\"}}");
+    limited.registrations.maintainService("web", true, "", "");
+    catalog.refuses = true;
+    limited.registrations.deregisterService("web");
+    limited.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\"}}");
+    catalog.refuses = false;
+    limited.time.advance(Duration.ofSeconds(20));
+
+    assertThat(limited.catalogIds()).containsExactly("web", "service:web");
+  }
+
   private static final class LimitedCatalog implements AntiEntropy.Catalog {
     private final NodeCatalog catalog;
     private boolean refuses;
