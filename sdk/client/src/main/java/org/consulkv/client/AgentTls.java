@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings for HTTPS connections to agents.
 ///
-/// Threading: confined to the thread of the builder; a [#copy] that nobody changes is thread-safe.
+/// Threading: confined to the thread of the builder; an unmodified [#copy] is thread-safe.
 final class AgentTls {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;

@@ -62,7 +62,7 @@ public final class WriteAttempts {
   /// Returns the record of an attempt that was applied.
   ///
   /// @throws AttemptRefusedException if it is lost for good
-  /// @throws ApiException if this server cannot tell
+  /// @throws ApiException if this server does not know its outcome
   public Finding.Applied find(WriteAttempt attempt) {
     TermPosition after = attempt.after();
     if (!after.permitsAttempts() || position().cluster() != after.cluster()) {
