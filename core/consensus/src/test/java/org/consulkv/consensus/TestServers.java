@@ -133,7 +133,7 @@ public final class TestServers implements AutoCloseable {
     CompletableFuture<?> start();
   }
 
-  /// Closes the servers in parallel, because each takes up to a second.
+  /// Closes the servers in parallel.
   @Override
   public void close() {
     running.stream()

@@ -99,8 +99,8 @@ final class RaftReceiver {
   }
 
   /// Writes the first entry of an empty log, with this server as the only member, and starts the
-  /// election. Ratis takes initial members only when it starts, and closing it takes up to a
-  /// second.
+  /// election. Ratis takes initial members only when it starts, and closing it takes up to a second
+  /// while it has written nothing.
   ///
   /// @throws IOException if this server has had contact with a leader or a candidate
   void bootstrap(RaftPeer self) throws IOException {

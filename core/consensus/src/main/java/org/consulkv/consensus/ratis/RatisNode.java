@@ -368,10 +368,13 @@ public final class RatisNode<R> implements EarlyElection.Voter {
     outcomeOfFailedWrites.complete(reason);
   }
 
-  /// Takes up to a second: Ratis' idle log writer checks only that often whether it should end.
+  /// Blocks until the committed entries are applied and the files are closed.
   public void close() throws IOException {
     machine.prepareClose();
-    server.close();
+    try (var idle = new IdleLogWriter()) {
+      machine.logWriter().ifPresent(writer -> idle.endAfter(division.getRaftLog(), writer));
+      server.close();
+    }
   }
 
   /// Whether Ratis has closed this server and will apply no further entry.
