@@ -13,6 +13,8 @@ final class LongRows {
     var rows = new LinkedHashMap<String, Scenario>();
     rows.put("small-cluster", new LightLoad());
     rows.put("small-cluster-etcd", new LightLoad());
+    rows.put("failover-requests", new RequestsInFailover());
+    rows.put("failover-requests-etcd", new RequestsInFailover());
     rows.put("million-keys", new MillionKeys(keys, 9_600, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-2000", new MillionKeys(keys, 2_000, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-snapshots", new LargeSnapshots(keys, 9_600));

@@ -64,7 +64,7 @@ final class Requests {
         text("POST", "/v3/watch", "{\"create_request\":{\"key\":\"" + base64(key) + "\"}}"));
   }
 
-  private static String base64(String text) {
+  static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(ISO_8859_1));
   }
 

@@ -12,12 +12,12 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,6 +34,8 @@ final class ServerProcess implements AutoCloseable {
   static final String DEFAULTS = "\"performance\": {}, \"limits\": {}, \"log_level\": \"info\", ";
 
   static final Path ETCD = Path.of("etcd");
+
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String SERVER = "\"server\": true, \"data_dir\": \"DATA\", ";
 
@@ -448,18 +450,23 @@ final class ServerProcess implements AutoCloseable {
   /// Kills the process.
   void kill() throws IOException {
     sendKill();
-    awaitExit();
+    awaitExit(EXIT_TIMEOUT);
   }
 
   /// Stops the process with SIGTERM.
   void terminate() throws IOException {
     process.destroy();
-    awaitExit();
+    awaitExit(EXIT_TIMEOUT);
   }
 
-  private void awaitExit() throws IOException {
+  /// Sends a signal such as `STOP`.
+  void signal(String name) throws IOException {
+    var _ = Programs.run(folder, List.of("sh", "-c", "kill -" + name + " " + pid()));
+  }
+
+  void awaitExit(Duration timeout) throws IOException {
     try {
-      if (!process.waitFor(10, TimeUnit.SECONDS)) {
+      if (!process.waitFor(timeout)) {
         throw new IOException("the agent does not end");
       }
     } catch (InterruptedException e) {
