@@ -13,8 +13,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
@@ -23,6 +26,7 @@ import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.kv.Outcome;
 import org.consulkv.faults.kv.Sessions;
 import org.consulkv.faults.node.Answer;
+import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.sampling.TimeSlice;
@@ -33,8 +37,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Callers that never retry increment a counter by check-and-set and create sessions, through a
-/// client agent and through the followers, while the leader stops, is killed or freezes.
+/// Callers that never retry increment a counter by check-and-set, create sessions, and register and
+/// deregister agentless instances, through a client agent and through the followers, while the
+/// leader stops, is killed or freezes.
 @Isolated
 @FaultTier
 class RetryableWritesTest {
@@ -45,6 +50,7 @@ class RetryableWritesTest {
 
   private final TestScale scale = TestScale.ofThisRun();
   private final AtomicLong increments = new AtomicLong();
+  private final AtomicLong instances = new AtomicLong();
   private final AtomicLong answers = new AtomicLong();
   private final AtomicLong slowestNanos = new AtomicLong();
   private final Set<String> sessions = ConcurrentHashMap.newKeySet();
@@ -61,33 +67,78 @@ class RetryableWritesTest {
 
   @Test
   void noRequestFailsAndNoneIsAppliedTwice() throws Exception {
-    try (Cluster cluster = Cluster.start(folder, 3, NodeSettings::withAccessControl)) {
-      Node agent = cluster.startClientAgent(NodeSettings::withAccessControl);
-      WriteAvailability.untilAllTakeWrites(cluster.withClientAgents(cluster.nodes()));
-      var kv = new Kv(agent.client());
-      assertThat(kv.put("counter", "0").get()).isTrue();
-
-      for (int _ :
-          TimeSlice.ofThisRun()
-              .repetitions(Integer.getInteger("faults.rounds", 1), scale.failovers())) {
-        for (Loss loss : Loss.values()) {
-          loseTheLeader(cluster, agent, loss);
-        }
-      }
+    UnaryOperator<NodeSettings> settings =
+        it -> it.withAccessControl().with("agentless", "{ enabled = true }");
+    try (Cluster cluster = Cluster.start(folder, 3, settings)) {
+      loseLeaders(cluster, cluster.startClientAgent(settings), this::registerAndDeregister);
 
       assertThat(failures).isEmpty();
-      assertThat(counter(kv).get().entries().getFirst().value()).isEqualTo(increments.toString());
-      assertThat(agent.client().get("/v1/session/list"))
-          .isInstanceOfSatisfying(
-              Answer.Reply.class,
-              reply ->
-                  assertThat(KvJson.tree(reply.body()).findValuesAsText("ID"))
-                      .containsExactlyInAnyOrderElementsOf(sessions));
-      Replicas.assertAgree(cluster.nodes());
+      assertAppliedOnce(cluster);
     }
   }
 
-  private void loseTheLeader(Cluster cluster, Node agent, Loss loss) throws Exception {
+  /// Requests may fail, as they do in release 2.0.
+  @Test
+  void aClusterWithAnOlderServerAppliesNothingTwice() throws Exception {
+    Distribution older = Distribution.previous(folder);
+    var launched = new AtomicInteger();
+    UnaryOperator<NodeSettings> firstIsOlder =
+        it -> (launched.getAndIncrement() == 0 ? it.running(older) : it).withAccessControl();
+    try (Cluster cluster = Cluster.start(folder, 3, firstIsOlder)) {
+      loseLeaders(cluster, cluster.startClientAgent(firstIsOlder), _ -> {});
+
+      assertAppliedOnce(cluster);
+    }
+  }
+
+  /// @param further what each caller does apart from counting and creating sessions
+  private void loseLeaders(Cluster cluster, Node agent, Consumer<Node> further) throws Exception {
+    WriteAvailability.untilAllTakeWrites(cluster.withClientAgents(cluster.nodes()));
+    assertThat(new Kv(agent.client()).put("counter", "0").get()).isTrue();
+    for (int _ :
+        TimeSlice.ofThisRun()
+            .repetitions(Integer.getInteger("faults.rounds", 1), scale.failovers())) {
+      for (Loss loss : Loss.values()) {
+        loseTheLeader(cluster, agent, loss, further);
+      }
+    }
+  }
+
+  /// Only a request that has failed may have had an effect of which its caller does not know.
+  private void assertAppliedOnce(Cluster cluster) {
+    Node leader = cluster.leader();
+    long counter =
+        Long.parseLong(counter(new Kv(leader.client())).get().entries().getFirst().value());
+    assertThat(counter).isBetween(increments.get(), increments.get() + failures.size());
+    assertThat(leader.client().get("/v1/session/list"))
+        .isInstanceOfSatisfying(
+            Answer.Reply.class,
+            reply ->
+                assertThat(KvJson.tree(reply.body()).findValuesAsText("ID"))
+                    .containsAll(sessions)
+                    .hasSizeLessThanOrEqualTo(sessions.size() + failures.size()));
+    Replicas.assertAgree(cluster.nodes());
+  }
+
+  /// A deregistration that ran twice would not find its instance.
+  private void registerAndDeregister(Node through) {
+    String id = "web-" + instances.incrementAndGet();
+    String definition =
+        "{\"Name\":\"web\",\"ID\":\""
+            + id
+            + "\",\"Address\":\"192.0.2.1\",\"Check\":{\"TTL\":\"1h\"}}";
+    for (Answer answer :
+        List.of(
+            through.client().put("/v1/agent/service/register", definition),
+            through.client().put("/v1/agent/service/deregister/" + id, ""))) {
+      if (!(answer instanceof Answer.Reply reply && reply.status() == 200)) {
+        failures.add(through.settings().name() + ": " + answer);
+      }
+    }
+  }
+
+  private void loseTheLeader(Cluster cluster, Node agent, Loss loss, Consumer<Node> further)
+      throws Exception {
     Node leader = cluster.leader();
     List<Node> reached = cluster.withClientAgents(cluster.others(leader));
     var running = new AtomicBoolean(true);
@@ -97,7 +148,7 @@ class RetryableWritesTest {
       try {
         for (int i = 0; i < CALLERS; i++) {
           Node through = i % 2 == 0 ? agent : reached.get(i / 2 % reached.size());
-          callers.add(threads.submit(() -> call(through, running)));
+          callers.add(threads.submit(() -> call(through, running, further)));
         }
         awaitProgress();
         switch (loss) {
@@ -131,7 +182,7 @@ class RetryableWritesTest {
     Await.until(() -> answers.get() >= wanted);
   }
 
-  private void call(Node through, AtomicBoolean running) {
+  private void call(Node through, AtomicBoolean running, Consumer<Node> further) {
     var kv = new Kv(through.client());
     var creator = new Sessions(through.client());
     while (running.get()) {
@@ -148,6 +199,7 @@ class RetryableWritesTest {
           .filter(isSet -> isSet)
           .ifPresent(_ -> increments.incrementAndGet());
       send(through, () -> creator.create(Duration.ZERO)).ifPresent(sessions::add);
+      further.accept(through);
     }
   }
 

@@ -288,7 +288,10 @@ public final class Cluster {
         .exceptionallyCompose(failure ->
             declared.has(Trait.IDEMPOTENT)
                     && LogErrors.translate(failure).kind() == ErrorKind.UNKNOWN_OUTCOME
+                // An error of the repetition, such as "not found", may be caused by the first
+                // write.
                 ? start(declared, operation, options, fence, null, result)
+                    .exceptionallyCompose(_ -> CompletableFuture.failedFuture(failure))
                 : CompletableFuture.failedFuture(failure));
   }
 

@@ -1,5 +1,6 @@
 package org.consulkv.routing.router;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
@@ -9,7 +10,6 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.TermPosition;
-import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 
 /// Takes one write through a failover, on the agent that received it from its client (ADR 0860).
@@ -36,8 +36,11 @@ public final class RetryableWrite {
   /// After an election, one refusal is normal. Many mean that the servers disagree about the term.
   private static final int IMMEDIATE_REPETITIONS = 2;
 
+  /// A server that was frozen for all of `rpc_hold_timeout` needs this time to catch up.
+  private static final Duration MIN_INQUIRY = Duration.ofSeconds(2);
+
   private final RetryableWrites writes;
-  private final long sinceNanos;
+  private long sinceNanos;
   private volatile @Nullable AttemptReceipt receipt;
 
   /// The failure of the attempt that the inquiry is about.
@@ -79,10 +82,13 @@ public final class RetryableWrite {
       if (failed.isConclusive() || RpcErrors.isReported(cause)) {
         fail.accept(failure);
       } else {
-        askAgain(failed.attempt(), caller, again, fail);
+        askAgain(failed, caller, again, fail);
       }
     } else if (LogErrors.translate(cause).kind() == ErrorKind.UNKNOWN_OUTCOME) {
       lost = failure;
+      if (refusals == 0) {
+        sinceNanos = writes.router.extendHold(sinceNanos, MIN_INQUIRY);
+      }
       receipt = new AttemptReceipt(failed.attempt().inquiry());
       again.run();
     } else {
@@ -106,9 +112,11 @@ public final class RetryableWrite {
 
   /// A server waits until its own state decides. The call of a client agent has waited already.
   private void askAgain(
-      WriteAttempt inquiry, CallerId caller, Runnable again, Consumer<Throwable> fail) {
-    receipt = new AttemptReceipt(inquiry);
-    if (!writes.hasState() || !writes.router.hold(caller, sinceNanos, again)) {
+      AttemptReceipt inquiry, CallerId caller, Runnable again, Consumer<Throwable> fail) {
+    receipt = new AttemptReceipt(inquiry.attempt());
+    if (!writes.hasState()
+        || inquiry.isWithheld()
+        || !writes.router.hold(caller, sinceNanos, again)) {
       receipt = null;
       fail.accept(Objects.requireNonNull(lost));
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class RetryableWrites {
-  private static final Duration MAX_AGE = Duration.ofSeconds(5);
+  private static final Duration MAX_AGE = Duration.ofSeconds(2);
 
   /// A cluster may soon support attempts, or a server that could not be asked may return.
   private static final Duration MAX_AGE_OF_NONE = Duration.ofSeconds(1);

@@ -86,7 +86,7 @@ abstract class RetryingCall<T> {
     CompletableFuture<Bytes> started =
         rpc.call(server, routedCall.method(), nextRequest(), routedCall.maxWait());
     CompletableFuture<Bytes> sent =
-        routedCall.query() == null ? started : router.movable(server, started);
+        routedCall.query() == null ? started : router.movable(server, routedCall.blocks(), started);
     call = sent;
     if (result.isDone()) {
       sent.cancel(false);

@@ -69,7 +69,7 @@ public final class Router implements AutoCloseable {
   /// The leader that other agents have last reported to this client agent.
   private volatile @Nullable ServerInfo reportedLeader;
 
-  /// The unanswered queries that were sent to a leader, with its address.
+  /// The queries of [#movable] that are unanswered, with the address of their server.
   private final Map<CompletableFuture<?>, InetSocketAddress> openQueries =
       new ConcurrentHashMap<>();
 
@@ -185,8 +185,12 @@ public final class Router implements AutoCloseable {
         directory.servers(config.datacenter()).stream().filter(isLeader).findAny();
     if (leader.isPresent()) {
       reportedLeader = leader.get();
+      if (former != null) { // it may be frozen, which a call would notice only after seconds
+        selector(config.datacenter()).failed(former.id());
+        indirectSelector.failed(former.id());
+        moveQueries(former.address()::equals);
+      }
       onNewLeader.accept(leader.get());
-      moveQueriesTo(leader.get().address());
     }
   }
 
@@ -198,17 +202,24 @@ public final class Router implements AutoCloseable {
   private void leaderReady() {
     Optional<InetSocketAddress> leader = leadership.leader();
     if (leader.isPresent() || leads()) {
-      moveQueriesTo(leader.orElse(null));
+      moveQueries(server -> !leader.equals(Optional.of(server)));
     }
     leaderWait.leaderReady();
   }
 
   /// Lets a query continue on another server if this one loses the leadership. A leader that is
   /// frozen or cut off would keep it until its connection times out.
+  ///
+  /// @param blocks whether it may wait for so long that the server becomes the leader first
   @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
-  CompletableFuture<Bytes> movable(InetSocketAddress server, CompletableFuture<Bytes> query) {
+  CompletableFuture<Bytes> movable(
+      InetSocketAddress server, boolean blocks, CompletableFuture<Bytes> query) {
     ServerInfo reported = reportedLeader;
-    if (!server.equals(reported == null ? leadership.leader().orElse(null) : reported.address())) {
+    boolean mayLead =
+        reported == null
+            ? server.equals(leadership.leader().orElse(null))
+            : blocks || server.equals(reported.address());
+    if (!mayLead) {
       return query;
     }
     var answer = new CompletableFuture<Bytes>();
@@ -231,10 +242,9 @@ public final class Router implements AutoCloseable {
     return answer;
   }
 
-  /// @param leader null if it is this server
-  private void moveQueriesTo(@Nullable InetSocketAddress leader) {
+  private void moveQueries(Predicate<InetSocketAddress> isFormerLeader) {
     openQueries.forEach((answer, server) -> {
-      if (!server.equals(leader)) {
+      if (isFormerLeader.test(server)) {
         answer.completeExceptionally(
             new RpcException(RpcException.Reason.LOST, "the server is no longer the leader"));
       }
@@ -403,6 +413,12 @@ public final class Router implements AutoCloseable {
       timers.after(Duration.ofNanos(Math.min(leftNanos, pauseNanos)), step);
     }
     return leftNanos > 0;
+  }
+
+  /// Returns a start of `rpc_hold_timeout` that leaves at least this time, or all of the timeout.
+  long extendHold(long sinceNanos, Duration least) {
+    long leastNanos = Math.min(least.toNanos(), config.holdTimeout().toNanos());
+    return sinceNanos + Math.max(0, leastNanos - holdLeftNanos(sinceNanos));
   }
 
   private long holdLeftNanos(long sinceNanos) {

@@ -10,10 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.membership.ServerInfo;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -122,6 +124,56 @@ class RouterTest {
     cluster.fails("s1", Reason.NO_LEADER);
     parked.completeExceptionally(new RpcException(Reason.NO_LEADER, "as the test says"));
     return answer;
+  }
+
+  @Test
+  void aQueryLeavesAFrozenLeaderAsSoonAsAnotherOneIsReported() {
+    FakeCluster three = threeServers();
+    Router any = three.router(1, 100);
+    any.leaderReported(server -> server.id().equals("s1"));
+    var frozen = new CompletableFuture<Bytes>();
+    three.answers.put("s1", () -> frozen);
+    var query = new RoutedCall.Query(true, () -> Bytes.EMPTY, _ -> false);
+    CompletableFuture<Bytes> answer = any.toServer(three.routedCall(true).asQuery(query));
+    assertThat(answer).isNotDone();
+
+    any.leaderReported(server -> server.id().equals("s2"));
+
+    assertThat(answer).isCompletedWithValue(Bytes.utf8("s2"));
+    assertThat(frozen).isCancelled();
+  }
+
+  @Test
+  void anAgentOfALargeClusterLeavesAServerThatHasLedAndLostTheLeadership() {
+    FakeCluster three = threeServers();
+    three.agents = 5_000;
+    Router any = three.router(1, 100);
+    String own = any.toServer(three.routedCall(true)).join().toUtf8();
+    Predicate<ServerInfo> isOwn = server -> server.id().equals(own);
+    any.leaderReported(isOwn.negate());
+    three.answers.put(own, CompletableFuture::new);
+    var query = new RoutedCall.Query(true, () -> Bytes.EMPTY, _ -> false);
+    CompletableFuture<Bytes> waiting = any.toServer(three.routedCall(true).asQuery(query));
+    any.leaderReported(isOwn);
+    assertThat(waiting).isNotDone();
+
+    any.leaderReported(isOwn.negate());
+
+    assertThat(waiting).isCompleted();
+  }
+
+  @Test
+  void anAgentOfALargeClusterSendsNoFurtherWriteToAFormerLeader() {
+    FakeCluster three = threeServers();
+    three.agents = 5_000;
+    Router any = three.router(1, 100);
+    String own = any.toServer(three.routedCall(true)).join().toUtf8();
+    any.leaderReported(server -> server.id().equals(own));
+    three.answers.put(own, CompletableFuture::new);
+
+    any.leaderReported(server -> !server.id().equals(own));
+
+    assertThat(any.toServer(three.routedCall(false))).isCompleted();
   }
 
   @Test

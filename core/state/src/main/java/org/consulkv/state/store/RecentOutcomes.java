@@ -1,6 +1,11 @@
 package org.consulkv.state.store;
 
-import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.txn.TxnOutcome;
@@ -20,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock, except for reads of `term`. Only the apply thread writes.
 public final class RecentOutcomes {
   /// The memory of an entry with an outcome of a fixed size.
-  private static final int ENTRY_BYTES = 112;
+  private static final int ENTRY_BYTES = 144;
 
   /// Of a larger outcome, only the fact that there was one is kept.
   private static final int MAX_OUTCOME_BYTES = 32 << 10;
@@ -29,12 +34,30 @@ public final class RecentOutcomes {
   private static final int ITEM_BYTES = 160;
 
   private final long limitBytes;
-  private final ArrayDeque<Entry> outcomes = new ArrayDeque<>();
-  private long bytes;
+
+  /// In the order of their indexes. An inquiry needs no token, so it must not search.
+  private final SequencedMap<Id, Entry> outcomes = new LinkedHashMap<>();
+
+  /// The entries whose outcomes have a variable size, the oldest first. These use at most half of
+  /// the memory, so that a few large transactions cannot make the server forget all other writes.
+  private final SequencedSet<Id> sized = new LinkedHashSet<>();
+
+  private long sizedBytes;
   private long completeAfter;
   private volatile long term;
 
-  private record Entry(AttemptTag tag, long index, @Nullable Outcome outcome, int bytes) {}
+  /// Comparable, so that IDs which were chosen to collide cost only a search in a tree.
+  private record Id(long agent, long number) implements Comparable<Id> {
+    @Override
+    public int compareTo(Id other) {
+      return agent == other.agent
+          ? Long.compare(number, other.number)
+          : Long.compare(agent, other.agent);
+    }
+  }
+
+  /// @param bytes the memory beyond [#ENTRY_BYTES]
+  private record Entry(long token, long index, @Nullable Outcome outcome, int bytes) {}
 
   /// The fate of an attempt.
   public sealed interface Finding {
@@ -60,20 +83,16 @@ public final class RecentOutcomes {
 
   /// The approximate memory of the outcomes.
   public synchronized long bytes() {
-    return bytes;
+    return (long) ENTRY_BYTES * outcomes.size() + sizedBytes;
   }
 
   /// Looks for an attempt among the commands after an index.
   ///
   /// @param afterIndex an index that the state had before the attempt was proposed
   public synchronized Finding find(long agent, long number, long attemptTerm, long afterIndex) {
-    for (Entry entry : outcomes.reversed()) {
-      if (entry.index() <= afterIndex) {
-        break;
-      }
-      if (entry.tag().number() == number && entry.tag().agent() == agent) {
-        return new Finding.Applied(entry.tag().token(), entry.outcome());
-      }
+    Entry entry = outcomes.get(new Id(agent, number));
+    if (entry != null && entry.index() > afterIndex) {
+      return new Finding.Applied(entry.token(), entry.outcome());
     }
     return term > attemptTerm && completeAfter <= afterIndex
         ? new Finding.Lost()
@@ -90,24 +109,39 @@ public final class RecentOutcomes {
     if (outcome instanceof Outcome.OwnerChanged || outcome instanceof ProbeGuard.Unauthorized) {
       return;
     }
+    var id = new Id(tag.agent(), tag.number());
     long size = sizeOf(outcome);
-    Entry entry =
-        size > MAX_OUTCOME_BYTES
-            ? new Entry(tag, index, null, ENTRY_BYTES)
-            : new Entry(tag, index, outcome, ENTRY_BYTES + (int) size);
-    outcomes.addLast(entry);
-    bytes += entry.bytes();
-    while (bytes > limitBytes) {
-      Entry oldest = outcomes.removeFirst();
-      bytes -= oldest.bytes();
-      completeAfter = Math.max(completeAfter, oldest.index());
+    boolean isKept = size <= MAX_OUTCOME_BYTES;
+    var entry = new Entry(tag.token(), index, isKept ? outcome : null, isKept ? (int) size : 0);
+    release(id, outcomes.putLast(id, entry));
+    if (entry.bytes() > 0) {
+      sized.add(id);
+      sizedBytes += entry.bytes();
+    }
+    while (sizedBytes > limitBytes / 2) {
+      Id oldest = sized.getFirst();
+      Entry full = Objects.requireNonNull(outcomes.get(oldest));
+      release(oldest, outcomes.replace(oldest, new Entry(full.token(), full.index(), null, 0)));
+    }
+    while (bytes() > limitBytes) {
+      Map.Entry<Id, Entry> oldest = outcomes.pollFirstEntry();
+      release(oldest.getKey(), oldest.getValue());
+      completeAfter = Math.max(completeAfter, oldest.getValue().index());
+    }
+  }
+
+  private void release(Id id, @Nullable Entry removed) {
+    if (removed != null && removed.bytes() > 0) {
+      sized.remove(id);
+      sizedBytes -= removed.bytes();
     }
   }
 
   /// Forgets all commands up to an index.
   synchronized void clear(long index) {
     outcomes.clear();
-    bytes = 0;
+    sized.clear();
+    sizedBytes = 0;
     completeAfter = index;
   }
 

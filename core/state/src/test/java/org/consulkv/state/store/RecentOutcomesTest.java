@@ -83,6 +83,34 @@ class RecentOutcomesTest {
   }
 
   @Test
+  void countsAnIdOnceHoweverOftenAHostileAgentUsesIt() {
+    var outcomes = new RecentOutcomes(1 << 20);
+    outcomes.add(new AttemptTag(1, 1, 1, 7), 1, KvOutcome.DONE);
+    long once = outcomes.bytes();
+
+    for (int index = 2; index < 100_000; index++) {
+      outcomes.add(new AttemptTag(1, 1, 1, 7), index, KvOutcome.DONE);
+    }
+
+    assertThat(outcomes.bytes()).isEqualTo(once);
+  }
+
+  @Test
+  void largeOutcomesDisplaceOnlyEachOther() {
+    var outcomes = new RecentOutcomes(1 << 20);
+    outcomes.add(new AttemptTag(1, 1, 1, 7), 1, KvOutcome.DONE);
+    var large = new Outcome.Failed("x".repeat(15_000));
+
+    for (int number = 2; number <= 1000; number++) {
+      outcomes.add(new AttemptTag(1, number, 1, 7), number, large);
+    }
+
+    assertThat(outcomes.find(1, 1, 1, 0)).isEqualTo(new Finding.Applied(7, KvOutcome.DONE));
+    assertThat(outcomes.find(1, 2, 1, 0)).isEqualTo(new Finding.Applied(7, null));
+    assertThat(outcomes.find(1, 1000, 1, 0)).isEqualTo(new Finding.Applied(7, large));
+  }
+
+  @Test
   void keepsOnlyTheFactOfALargeOutcome() {
     var outcomes = new RecentOutcomes(1 << 20);
     outcomes.add(new AttemptTag(1, 1, 1, 7), 5, new Outcome.Failed("x".repeat(100_000)));
@@ -113,7 +141,7 @@ class RecentOutcomesTest {
 
   private static final class Replica {
     /// It remembers about ten outcomes.
-    private final Store store = new TestStore(new Store(1024, 2400)).store;
+    private final Store store = new TestStore(new Store(1024, 3000)).store;
 
     private int applied;
   }

@@ -54,11 +54,17 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
   ///
   /// @throws ApiException if there is none for this action and caller
   void replay(AttemptReceipt receipt, Context context) {
-    Outcome outcome =
-        gateway
-            .engine()
-            .attempts()
-            .outcome(Objects.requireNonNull(receipt.found), context.caller().accessor());
+    Outcome outcome;
+    try {
+      outcome =
+          gateway
+              .engine()
+              .attempts()
+              .outcome(Objects.requireNonNull(receipt.found), context.caller().accessor());
+    } catch (ApiException unknown) {
+      receipt.isWithheld = true;
+      throw unknown;
+    }
     if (!(action instanceof RetryableAction<R> retryable)) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "the inquiry is about another request");
     }

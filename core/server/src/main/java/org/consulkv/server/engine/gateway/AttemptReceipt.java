@@ -21,8 +21,10 @@ public final class AttemptReceipt {
   /// Whether the last result follows from the recorded outcome.
   volatile boolean isReplayed;
 
-  /// Whether asking again is useless.
+  /// Whether this server has led since before the attempt, so that no election will decide it.
   volatile boolean isFinal;
+
+  volatile boolean isWithheld;
 
   public AttemptReceipt(WriteAttempt attempt) {
     this.attempt = attempt;
@@ -37,11 +39,16 @@ public final class AttemptReceipt {
     return !attempt.isInquiry() || isReplayed;
   }
 
+  /// Whether the attempt was applied, but no server will return its outcome.
+  public boolean isWithheld() {
+    return isWithheld;
+  }
+
   /// The failure with which a server ends the call of an inquiry that is not conclusive. The caller
-  /// asks other servers and waits for an election, unless this server has led all along.
+  /// asks other servers and waits for an election, unless that is useless.
   public RpcException rejection() {
     return new RpcException(
-        isFinal ? RpcException.Reason.REFUSED : RpcException.Reason.NO_LEADER,
+        isFinal || isWithheld ? RpcException.Reason.REFUSED : RpcException.Reason.NO_LEADER,
         "this server does not know the outcome of the write");
   }
 }

@@ -27,7 +27,7 @@ public final class Context {
   private final String secret;
   private final Snapshot snapshot;
   private final Engine engine;
-  private final CommandProposer proposer;
+  final CommandProposer proposer;
 
   Context(Caller caller, String secret, Snapshot snapshot, Engine engine) {
     this(caller, secret, snapshot, engine, engine.proposer);

@@ -94,7 +94,8 @@ public final class Engine {
 
   /// The same context on the state before its reservation.
   public Context beforeReservation(Context context) {
-    return new Context(context.caller(), context.secret(), context.snapshot().lastExact(), this);
+    return new Context(
+        context.caller(), context.secret(), context.snapshot().lastExact(), this, context.proposer);
   }
 
   /// Binds an authorized read to the permissions of its caller and to the encoder of its result.
