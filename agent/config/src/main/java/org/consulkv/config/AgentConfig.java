@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.config.api.ActivityConfig;
 import org.consulkv.config.api.CacheConfig;
 import org.consulkv.config.api.DnsConfig;
 import org.consulkv.config.api.HttpConfig;
@@ -41,6 +42,7 @@ import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.engine.settings.HealthThresholds;
+import org.consulkv.state.activity.ActivityRetention;
 import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue;
 
@@ -65,6 +67,7 @@ public record AgentConfig(
     CacheConfig cache,
     LastKnownConfig lastKnown,
     KvConfig kv,
+    ActivityRetention activity,
     SessionConfig sessions,
     AclConfig acl,
     SecureConfig secure,
@@ -116,6 +119,7 @@ public record AgentConfig(
         CacheConfig.of(values),
         LastKnownConfig.of(values),
         KvConfig.of(values),
+        ActivityConfig.of(values),
         SessionConfig.of(values),
         AclConfig.of(values),
         SecureConfig.of(values),

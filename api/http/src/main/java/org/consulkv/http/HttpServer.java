@@ -32,6 +32,7 @@ import org.consulkv.http.agent.RegistryChoice;
 import org.consulkv.http.agent.ServiceRoutes;
 import org.consulkv.http.agent.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.agent.diagnostics.DoctorRoutes;
+import org.consulkv.http.cluster.activity.ActivityRoutes;
 import org.consulkv.http.cluster.doctor.FindingsRoute;
 import org.consulkv.http.cluster.event.EventRoutes;
 import org.consulkv.http.cluster.operator.LoadRoutes;
@@ -311,6 +312,8 @@ public final class HttpServer implements AutoCloseable {
     new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);
+    new ActivityRoutes(reading, agent.server().map(Server::clock).orElseGet(SystemClock::new))
+        .addTo(routes);
     new OperatorRoutes(reading).addTo(routes);
     new UsageRoute(reading, config.datacenter(), agent::datacenters).addTo(routes);
     new LoadRoutes(reading, agent::callers).addTo(routes);

@@ -28,6 +28,8 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
@@ -100,6 +102,8 @@ class StoredJsonTest {
           AclTables.TOKEN_LIMITS,
           // It is shown as details of checks.
           CheckHistory.TABLE,
+          Activity.TABLE,
+          ActivityStatus.TABLE,
           // Private keys; responses are computed from the certificates.
           CaTable.TABLE,
           ServiceCaTable.TABLE,

@@ -339,6 +339,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public Duration timeWithoutLeader(long term) {
+    return rpc.lastContact().silenceBefore(term);
+  }
+
+  @Override
   public long appliedIndex() {
     return replica.applied().getIndex();
   }

@@ -48,6 +48,12 @@ public interface ReplicatedLog<R> extends AutoCloseable {
     return status().lastContact();
   }
 
+  /// For how long this server had not heard from any leader when it first heard from that of a
+  /// term, or became it. Zero if that is unknown, as after a restart or for an earlier term.
+  default Duration timeWithoutLeader(long term) {
+    return Duration.ZERO;
+  }
+
   /// Index of the last applied entry, as in [#status]. Cheap enough to call for every request.
   default long appliedIndex() {
     return status().appliedIndex();

@@ -3,6 +3,7 @@ package org.consulkv.server;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.cluster.activity.ActivityMaintenance;
 import org.consulkv.server.cluster.autopilot.Autopilot;
 import org.consulkv.server.cluster.autopilot.AutopilotConfigStore;
 import org.consulkv.server.cluster.autopilot.ReplicaComparison;
@@ -24,6 +25,7 @@ final class ClusterComponents {
   final ReplicaComparison replicas;
   final ServerConditions conditions;
   final Autopilot autopilot;
+  final ActivityMaintenance activity;
 
   ClusterComponents(
       ServerDependencies dependencies, EngineComponents engine, AbsentMembers members) {
@@ -66,6 +68,15 @@ final class ClusterComponents {
             engine.memory::others,
             clock,
             timers);
+    activity =
+        new ActivityMaintenance(
+            log,
+            engine.writes,
+            store::snapshot,
+            new ActivityMaintenance.Peers(context.pool(), context.calls()),
+            clock,
+            timers,
+            config.limits().activity());
     var raft =
         new RaftOperations(
             log::status,

@@ -105,6 +105,7 @@ public final class Server implements AutoCloseable {
         .add("removals", discovery.removals::start, discovery.removals::stop)
         .add("logged_clock", () -> {}, engine.stamper::endLeadership)
         .add("state_upgrade", engine.upgrade::start, engine.upgrade::stop)
+        .add("activity_maintenance", cluster.activity::start, cluster.activity::stop)
         .add("acl_maintenance", security.maintenance::start, security.maintenance::stop)
         .add("acl_replication", security.replicator::start, security.replicator::stop)
         .add("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)

@@ -115,6 +115,17 @@ public final class Index<T, K> {
     return Bytes.owning(bytes);
   }
 
+  /// As [#numberKey], with five bits in each byte, for a table that is used as a queue. Each write
+  /// adds a child to one node of its tree and removes one from another, which is cheaper with 32
+  /// children than with 256.
+  public static Bytes sequenceKey(long number) {
+    byte[] digits = new byte[Math.ceilDiv(Long.SIZE, 5)];
+    for (int i = 0; i < digits.length; i++) {
+      digits[digits.length - 1 - i] = (byte) ((number >>> (5 * i)) & 31);
+    }
+    return Bytes.owning(digits);
+  }
+
   public Table<T> table() {
     if (table == null) {
       throw new IllegalStateException("index " + name + " belongs to no table");

@@ -73,7 +73,7 @@ public final class StateImage {
     return version;
   }
 
-  long index() {
+  public long index() {
     return index;
   }
 

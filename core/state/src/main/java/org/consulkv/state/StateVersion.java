@@ -27,6 +27,9 @@ public final class StateVersion {
   /// A command can be limited to one Raft term, so that its write can be retried. Since 2.1.0.
   public static final int RETRYABLE_WRITES = 3;
 
+  /// Applying commands adds rows to the activity log. Since 2.1.0.
+  public static final int ACTIVITY = 3;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 2;

@@ -107,6 +107,11 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public Duration timeWithoutLeader(long term) {
+    return log.timeWithoutLeader(term);
+  }
+
+  @Override
   public Duration lastContact() {
     return serves ? log.lastContact() : Duration.ZERO;
   }

@@ -23,6 +23,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.VerifiedServers;
+import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -218,13 +219,16 @@ public record ServerNode(
     BootstrapVote vote = new BootstrapVote(dependencies.clock());
     ClusterRpc.addMethods(
         rpcMethods,
-        () ->
-            ServerReport.of(
-                log.rawStatus(),
-                log.file().cluster(),
-                vote.candidate(),
-                config.role().bootstrapExpect(),
-                server.capacity().measure()),
+        () -> {
+          LogStatus status = log.rawStatus();
+          return ServerReport.of(
+              status,
+              log.file().cluster(),
+              vote.candidate(),
+              config.role().bootstrapExpect(),
+              server.capacity().measure(),
+              log.log().timeWithoutLeader(status.lastLogTerm()));
+        },
         vote,
         log.file(),
         server.replicas()::sample,
@@ -343,17 +347,20 @@ public record ServerNode(
         defaults.tombstoneTtl(),
         defaults.tombstoneGranularity(),
         config.raft().rpcHoldTimeout(),
-        serverLimits(config.kv()),
+        serverLimits(config),
         acl(config),
         config.thresholds());
   }
 
-  private static ServerLimits serverLimits(KvConfig kv) {
+  private static ServerLimits serverLimits(AgentConfig config) {
+    KvConfig kv = config.kv();
     var retention =
         new HistoryRetention(kv.historyMaxAge(), kv.historyMaxVersions(), kv.historyMaxBytes());
-    return ServerLimits.DEFAULT.withKv(
-        kv.txnMaxOps(),
-        kv.historyEnabled().map(enabled -> enabled ? retention : HistoryRetention.OFF));
+    return ServerLimits.DEFAULT
+        .withActivity(config.activity())
+        .withKv(
+            kv.txnMaxOps(),
+            kv.historyEnabled().map(enabled -> enabled ? retention : HistoryRetention.OFF));
   }
 
   private static AclSettings acl(AgentConfig config) {

@@ -209,7 +209,8 @@ final class BootstrapSimulation {
                   "",
                   other.expect,
                   0,
-                  StateVersion.latest()));
+                  StateVersion.latest(),
+                  Duration.ZERO));
     }
 
     @Override

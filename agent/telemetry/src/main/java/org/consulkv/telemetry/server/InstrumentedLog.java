@@ -89,6 +89,11 @@ public final class InstrumentedLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public Duration timeWithoutLeader(long term) {
+    return log.timeWithoutLeader(term);
+  }
+
+  @Override
   public Duration lastContact() {
     return log.lastContact();
   }

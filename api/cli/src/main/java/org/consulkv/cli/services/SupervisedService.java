@@ -9,6 +9,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.process.Presence;
+import org.consulkv.ports.StartingOutput;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the registration of an instance follow the life of its program: critical while that
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to the command's thread. Another one waits for the port, and then keeps the
 /// presence.
 final class SupervisedService implements AutoCloseable {
-  private static final String STARTING = "The program is starting";
+
   private static final Duration PORT_POLL = Duration.ofMillis(50);
   private static final Duration PORT_NOTICE = Duration.ofSeconds(10);
   private static final Duration RETRY = Duration.ofMillis(500);
@@ -64,7 +65,7 @@ final class SupervisedService implements AutoCloseable {
   /// Returns the error, if it has failed.
   private @Nullable ClientError announce() {
     try {
-      registration.registerCritical(STARTING);
+      registration.registerCritical(StartingOutput.TEXT);
     } catch (ClientError e) {
       if (!giveUpIfReplaced(e)) {
         return e;

@@ -23,6 +23,7 @@ import org.consulkv.http.schema.Schema;
 import org.consulkv.http.security.keyring.KeyringRoutes;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.pool.KeyringOperations.KeyringReport;
+import org.consulkv.server.cluster.activity.ActivityJson;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ThresholdReport;
@@ -101,6 +102,8 @@ final class ApiObjects {
       case CATALOG_INSTANCE -> mapped(InstanceJson.FLAT);
       case NODE_WITH_SERVICES -> mapped(InstanceJson.NODE_SERVICES);
 
+      case ACTIVITY -> mapped(ActivityJson.ROW);
+      case ACTIVITY_PAGE -> mapped(ActivityJson.PAGE);
       // Agent
       case AGENT_SELF -> mapped(AgentJson.SELF);
       case MEMBER -> mapped(AgentJson.MEMBER);

@@ -19,6 +19,8 @@ public enum ApiType implements Schema {
   /// A binary body.
   BYTES,
 
+  ACTIVITY,
+  ACTIVITY_PAGE,
   AGENT_SELF,
   AGENT_TOKEN,
   AUTH_METHOD,

@@ -17,6 +17,8 @@ public enum Parameter {
   ACQUIRE("acquire", STRING, "Acquires the lock for this session."),
   ADDRESS("address", STRING, "The server's address with its port."),
   AFTER("after", STRING, "Continues after this key."),
+  AFTER_ACTIVITY(
+      "after", UINT64, "Only rows after this ID, usually the Next of the last response."),
   ALL("all", FLAG, "Also names the keys that are passing."),
   AT(
       "at",
@@ -25,6 +27,7 @@ public enum Parameter {
           + " \"now\"."),
   AT_ROLLBACK("at", STRING, AT.description),
   AUTHMETHOD("authmethod", STRING, "Only those of this auth method."),
+  BEFORE("before", UINT64, "Only rows before this ID."),
   BY("by", STRING, "Whether the names are those of the \"source\" or the \"destination\"."),
   CACHED("cached", FLAG, "Accepts a response from the agent's cache."),
   CAS("cas", INT, "Writes only if this is the current ModifyIndex; 0 if the entry must not exist."),
@@ -109,9 +112,15 @@ public enum Parameter {
   INDEX("index", UINT64, "Waits for a result that is newer than this X-Consul-Index."),
   INTERVAL("interval", STRING, "The interval of the key's own check; \"10s\" by default."),
   KEYS("keys", FLAG, "Returns only the names of the keys below the prefix."),
+  KEY_ACTIVITY(
+      "key",
+      STRING,
+      "Only rows about the keys with this prefix, and the checks that they depend on."),
   KIND("kind", STRING, "The kind of the service; empty for an ordinary one."),
+  LATEST("latest", FLAG, "Applies the limit to the latest rows instead of the earliest."),
   LEADER("leader", FLAG, "Ignores discovery_max_stale."),
   LIMIT("limit", INT, "Returns at most this many results."),
+  LIMIT_ACTIVITY("limit", INT, "Returns at most this many rows: 1000 by default, and up to 10000."),
   LIMIT_KEYS("limit", INT, "Returns at most this many keys."),
   LOCAL_ONLY("local-only", BOOL, "Asks only the local pool."),
   LOGJSON("logjson", FLAG, "Formats lines as JSON."),
@@ -124,6 +133,7 @@ public enum Parameter {
   NAME_SERVICES("name", STRING.list(), "The names of services."),
   NEAR("near", STRING, "Sorts by the round-trip time from this node; \"_agent\" for the agent's."),
   NODE("node", STRING, "Only to nodes that match this regular expression."),
+  NODE_ACTIVITY("node", STRING, "Only rows about this node, and what runs on it."),
   NODE_META("node-meta", STRING.list(), "Only nodes with this metadata, as \"key:value\"."),
   NOTE("note", STRING, "The output of the check."),
   NO_CHECKS(
@@ -184,8 +194,14 @@ public enum Parameter {
   SEPERATOR_HEALTH("seperator", STRING, "The deprecated spelling of separator."),
   SERVICE("service", STRING, "Only to nodes with a service that matches this regular expression."),
   SERVICENAME("servicename", STRING, "Only those with the identity of this service."),
+  SERVICE_ACTIVITY(
+      "service", STRING, "Only rows about this service, and the nodes of its instances."),
   SERVICE_MAINTENANCE(
       "service", STRING, "The ID of an instance on the node; without it, the whole node."),
+  SINCE(
+      "since",
+      STRING,
+      "Only rows from this time on: an age such as \"1h\", or a time in RFC 3339 format."),
   SOURCE("source", STRING, "The name of the source service."),
   SOURCE_TYPE("source-type", STRING, "The type of the source: \"consul\"."),
   STALE("stale", FLAG, "Allows a stale read from any server, even without a leader."),
@@ -201,6 +217,7 @@ public enum Parameter {
   TLS_SKIP_VERIFY("tls-skip-verify", BOOL, "Accepts any certificate in the key's own check."),
   TRY_TLS("try-tls", FLAG, "Also calls the Consul servers with this server's TLS settings."),
   TTL("ttl", STRING, "The time to live, such as \"30s\"."),
+  UNTIL("until", STRING, "Only rows up to this time, in the same forms as since."),
   VALUES("values", FLAG, "Also searches the values."),
   WAIT(
       "wait",

@@ -79,12 +79,7 @@ final class ChangeStream extends EventStream {
   void deliver(Response reply) {
     position = reply.headerValue(ChangePoll.LAST_ID);
     wasCostly = !reply.headerValue(COSTLY).isEmpty();
-    if (reply.isLong()) {
-      transfer(reply, reply::writeBodyTo, this::proceed);
-    } else {
-      output().write(reply.takeBody());
-      proceed();
-    }
+    passOn(reply);
   }
 
   /// Sends events without ending the poll, which this agent answers itself.

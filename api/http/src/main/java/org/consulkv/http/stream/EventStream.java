@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threading: confined to the connection's event loop.
 public abstract sealed class EventStream implements PendingResponse
-    permits ResultStream, ChangeStream {
+    permits ResultStream, ChangeStream, ActivityStream {
   private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
 
   static final String LAST_EVENT_ID = "Last-Event-ID";
@@ -105,10 +105,14 @@ public abstract sealed class EventStream implements PendingResponse
     if (request.query().has(Parameter.RAW)) {
       throw ApiRequest.badRequest("Cannot specify ?raw for a stream");
     }
-    EventStream stream =
-        ChangeStream.isRequested(request)
-            ? new ChangeStream(request, format)
-            : new ResultStream(request, format);
+    EventStream stream;
+    if (request.route().path().equals(ActivityStream.PATH)) {
+      stream = new ActivityStream(request, format);
+    } else if (ChangeStream.isRequested(request)) {
+      stream = new ChangeStream(request, format);
+    } else {
+      stream = new ResultStream(request, format);
+    }
     request.exchange().setPending(stream);
     stream.poll(false);
   }
@@ -199,6 +203,16 @@ public abstract sealed class EventStream implements PendingResponse
   static PacedResponse begin(ApiRequest request, EventFormat format) {
     Response head = request.reply(200).header(Response.CONTENT_TYPE, format.mediaType());
     return request.exchange().streamPaced(head.headerLines(UNBUFFERED));
+  }
+
+  /// Sends the body of a response that consists of events, and arranges the next poll.
+  final void passOn(Response reply) {
+    if (reply.isLong()) {
+      transfer(reply, reply::writeBodyTo, this::proceed);
+    } else {
+      output().write(reply.takeBody());
+      proceed();
+    }
   }
 
   /// Writes the events for a long response on a virtual thread, and releases the response.

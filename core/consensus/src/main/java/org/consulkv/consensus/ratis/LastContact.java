@@ -12,7 +12,27 @@ public final class LastContact {
 
   private volatile long nanos = System.nanoTime() - UNKNOWN.toNanos();
 
-  /// Called when a message from a leader arrived, or while this server leads.
+  private volatile Silence last = new Silence(0, Duration.ZERO);
+
+  /// The time without a leader before the first contact with that of a term.
+  private record Silence(long term, Duration length) {}
+
+  /// Called when a message from the leader of a term arrived, or this server has become it.
+  public void update(long term) {
+    if (term > last.term) {
+      Duration silence = elapsed();
+      last = new Silence(term, silence.compareTo(UNKNOWN) < 0 ? silence : Duration.ZERO);
+    }
+    update();
+  }
+
+  /// Zero unless this server had a leader before, and the term is that of its last one.
+  public Duration silenceBefore(long term) {
+    Silence known = last;
+    return known.term == term ? known.length : Duration.ZERO;
+  }
+
+  /// Called when this server stops leading.
   public void update() {
     nanos = System.nanoTime();
   }

@@ -237,7 +237,7 @@ final class RaftTransport implements RaftServerRpc {
 
   private AppendEntriesReplyProto recordContact(AppendEntriesReplyProto reply) {
     if (reply.getResult() != AppendResult.NOT_LEADER) {
-      rpc.lastContact().update();
+      rpc.lastContact().update(reply.getTerm());
     }
     return reply;
   }

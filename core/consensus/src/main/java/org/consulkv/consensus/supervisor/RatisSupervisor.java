@@ -501,6 +501,7 @@ public final class RatisSupervisor<R> {
     private synchronized void notifyIfLeading() {
       RatisNode<R> server = inUse.getNow(null);
       if (leader && server != null && server.leads()) {
+        rpc.lastContact().update(server.term());
         leadership.update(true);
       }
     }

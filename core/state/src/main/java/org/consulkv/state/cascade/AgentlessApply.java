@@ -140,7 +140,7 @@ public final class AgentlessApply {
         !restarts
             && stored.isPresent()
             && old.filter(it -> it.definition().equals(definition)).isPresent();
-    CheckApply.put(txn, continues ? stored.orElseThrow() : definition.initialRow());
+    CheckApply.put(txn, continues ? stored.orElseThrow() : definition.initialRow(), !continues);
     if (!continues || !definition.isProbed()) {
       boolean reported = continues && old.orElseThrow().reported();
       txn.put(

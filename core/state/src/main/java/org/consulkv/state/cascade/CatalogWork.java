@@ -28,6 +28,7 @@ final class CatalogWork {
 
   private final Set<List<FoldedName>> endedNames = new HashSet<>();
 
+  private final Set<List<FoldedName>> endedMaintenance = new HashSet<>();
   private long copiedBytes;
 
   static CatalogWork of(Transaction txn) {
@@ -42,6 +43,12 @@ final class CatalogWork {
   /// Returns true at the first call for a name of sessions on a node.
   boolean endsChecksOf(Session session) {
     return endedNames.add(List.of(FoldedName.of(session.node()), FoldedName.of(session.name())));
+  }
+
+  /// Returns true at the first call for the instance or node of a check.
+  boolean endsMaintenanceOf(Check check) {
+    return endedMaintenance.add(
+        List.of(FoldedName.of(check.node()), FoldedName.of(check.serviceId())));
   }
 
   /// Returns the sessions that depend on a check, once. Some may have ended already.

@@ -5,8 +5,10 @@ import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.state.Index;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.Transition;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
@@ -26,6 +28,11 @@ final class CheckApply {
   ///
   /// @throws CatalogConflict if the node, or the service on it, does not exist
   static void put(Transaction txn, Check given) throws CatalogConflict {
+    put(txn, given, false);
+  }
+
+  /// @param restarts whether a stored check begins again without a result
+  static void put(Transaction txn, Check given, boolean restarts) throws CatalogConflict {
     if (txn.first(CatalogTables.NODE_NAME, given.node()).isEmpty()) {
       throw new CatalogConflict("Missing node registration");
     }
@@ -51,7 +58,7 @@ final class CheckApply {
         markChanged(txn, old);
       }
     }
-    recordStatus(txn, old, check);
+    recordStatus(txn, old, check, restarts);
     invalidateSessionsIfFailed(txn, check);
   }
 
@@ -74,15 +81,35 @@ final class CheckApply {
 
   /// The history starts again if the check moves to a service of another name, whose readers may
   /// not see the former outputs.
-  private static void recordStatus(Transaction txn, @Nullable Check old, Check check) {
+  private static void recordStatus(
+      Transaction txn, @Nullable Check old, Check check, boolean restarts) {
     boolean continues = old != null && FoldedName.same(old.serviceName(), check.serviceName());
-    StatusHistory history = continues ? CheckHistory.of(txn, check) : StatusHistory.EMPTY;
+    CheckHistory before = continues ? historyOf(txn, check).orElse(null) : null;
+    StatusHistory history = before == null ? StatusHistory.EMPTY : before.history();
     StatusHistory updated = history.after(txn.timeMillis(), check.status(), check.output());
-    if (old == null || !updated.equals(history) || !old.serviceId().equals(check.serviceId())) {
+    boolean wasStarting = before != null && before.isStarting();
+    boolean isStarting = isStarting(txn, check, old == null || restarts || wasStarting);
+    if (old == null
+        || !updated.equals(history)
+        || !old.serviceId().equals(check.serviceId())
+        || isStarting != wasStarting) {
       txn.put(
           CheckHistory.TABLE,
-          new CheckHistory(check.node(), check.id(), check.serviceId(), updated, txn.index()));
+          new CheckHistory(
+              check.node(), check.id(), check.serviceId(), updated, txn.index(), isStarting));
+      CatalogActivity.checkChanged(
+          txn,
+          check,
+          before == null ? "" : Transition.stateOf(history.status(), wasStarting),
+          Transition.stateOf(check.status(), isStarting));
     }
+  }
+
+  /// @param awaitsResult whether the lack of an output means that it has not run yet
+  private static boolean isStarting(Transaction txn, Check check, boolean awaitsResult) {
+    return txn.version() >= StateVersion.ACTIVITY
+        && check.status().equals(Check.CRITICAL)
+        && (check.output().isEmpty() ? awaitsResult : Transition.reportsStart(check.output()));
   }
 
   private static Optional<CheckHistory> historyOf(Transaction txn, Check check) {
@@ -106,12 +133,19 @@ final class CheckApply {
     if (!check.equals(old)) {
       txn.put(CatalogTables.CHECKS, check.withIndexes(old.createIndex(), txn.index()));
       markChanged(txn, check);
-      recordStatus(txn, old, check);
+      recordStatus(txn, old, check, false);
     }
   }
 
   /// Removes a check and invalidates the sessions that depend on it.
-  static void remove(Transaction txn, Check listed) {
+  static void remove(Transaction txn, Check check) {
+    String state = CatalogActivity.stateOf(txn, check);
+    removeWithOwner(txn, check);
+    CatalogActivity.checkRemoved(txn, check, state);
+  }
+
+  /// As [#remove], for a check whose instance or node is being removed.
+  static void removeWithOwner(Transaction txn, Check listed) {
     // The end of a session may have changed the check since it was listed.
     Check check =
         txn.first(CatalogTables.CHECK_ID, new NodeScopedId(listed.node(), listed.id()))
@@ -143,7 +177,7 @@ final class CheckApply {
 
   private static void invalidateSessions(Transaction txn, Check check) {
     for (Session session : CatalogWork.of(txn).takeDependents(txn, check)) {
-      SessionApply.invalidate(txn, session);
+      SessionApply.invalidate(txn, session, SessionApply.Cause.CHECK_FAILED);
     }
   }
 }

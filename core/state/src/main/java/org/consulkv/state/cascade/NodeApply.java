@@ -1,8 +1,10 @@
 package org.consulkv.state.cascade;
 
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.Subject;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
@@ -43,11 +45,15 @@ final class NodeApply {
     long index = txn.index();
     if (old == null) {
       txn.put(CatalogTables.NODES, node.withIndexes(index, index));
+      CatalogActivity.registered(txn, Subject.of(Subject.Kind.NODE, node.name()));
       return;
     }
     if (!node.withIndexes(old.createIndex(), old.modifyIndex()).equals(old)) {
       txn.put(CatalogTables.NODES, node.withIndexes(old.createIndex(), index));
       ServiceApply.markServicesChangedOn(txn, node.name());
+      if (!FoldedName.same(old.name(), node.name())) {
+        CatalogActivity.registered(txn, Subject.of(Subject.Kind.NODE, node.name()));
+      }
     }
   }
 
@@ -56,11 +62,13 @@ final class NodeApply {
     for (Service service : ServiceApply.servicesOn(txn, node.name())) {
       ServiceApply.remove(txn, service);
     }
-    for (Check check : CheckApply.checksOn(txn, node.name())) {
-      CheckApply.remove(txn, check);
+    List<Check> checks = CheckApply.checksOn(txn, node.name());
+    CatalogActivity.deregistered(txn, Subject.of(Subject.Kind.NODE, node.name()), checks);
+    for (Check check : checks) {
+      CheckApply.removeWithOwner(txn, check);
     }
     for (Session session : txn.all(SessionTable.NODE, node.name(), WatchSet.NONE).toList()) {
-      SessionApply.invalidate(txn, session);
+      SessionApply.invalidate(txn, session, SessionApply.Cause.NODE_REMOVED);
     }
     CoordinateApply.remove(txn, node.name());
     txn.remove(CatalogTables.NODES, node);

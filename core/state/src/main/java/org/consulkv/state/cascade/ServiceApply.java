@@ -5,6 +5,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.Subject;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.CatalogTables.ServiceChange;
@@ -29,12 +30,14 @@ final class ServiceApply {
             .orElse(null);
     if (old == null) {
       txn.put(CatalogTables.SERVICES, service.withIndexes(index, index));
+      CatalogActivity.registered(txn, Subject.of(service));
     } else if (service.withIndexes(old.createIndex(), old.modifyIndex()).equals(old)) {
       return;
     } else {
       txn.put(CatalogTables.SERVICES, service.withIndexes(old.createIndex(), index));
       if (!FoldedName.same(old.name(), service.name())) {
         markChanged(txn, old.name());
+        CatalogActivity.renamed(txn, old, service);
       }
     }
     markChanged(txn, service.name());
@@ -43,13 +46,11 @@ final class ServiceApply {
   /// Removes a service instance with its checks. As in Consul, this advances the index of checks
   /// even if it had none.
   static void remove(Transaction txn, Service service) {
-    for (Check check :
-        txn.all(
-                CatalogTables.CHECK_NODE_SERVICE,
-                new NodeScopedId(service.node(), service.id()),
-                WatchSet.NONE)
-            .toList()) {
-      CheckApply.remove(txn, check);
+    var id = new NodeScopedId(service.node(), service.id());
+    List<Check> checks = txn.all(CatalogTables.CHECK_NODE_SERVICE, id, WatchSet.NONE).toList();
+    CatalogActivity.deregistered(txn, Subject.of(service), checks);
+    for (Check check : checks) {
+      CheckApply.removeWithOwner(txn, check);
     }
     txn.touch(CatalogTables.CHECKS);
     txn.remove(CatalogTables.SERVICES, service);

@@ -3,6 +3,7 @@ package org.consulkv.state.catalog;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -13,8 +14,15 @@ import org.consulkv.state.radix.WatchSet;
 /// this row.
 ///
 /// @param serviceId empty for a check of the node
+/// @param isStarting whether it is critical only because it has no result yet, or its program is
+///   not ready; false before [StateVersion#ACTIVITY]
 public record CheckHistory(
-    String node, String id, String serviceId, StatusHistory history, long index) {
+    String node,
+    String id,
+    String serviceId,
+    StatusHistory history,
+    long index,
+    boolean isStarting) {
 
   public static final Index<CheckHistory, NodeScopedId> ID =
       Index.unique(
@@ -51,7 +59,7 @@ public record CheckHistory(
   public static CheckHistory undated(Check check) {
     StatusHistory history = StatusHistory.EMPTY.with(0, check.status(), check.output());
     return new CheckHistory(
-        check.node(), check.id(), check.serviceId(), history, check.modifyIndex());
+        check.node(), check.id(), check.serviceId(), history, check.modifyIndex(), false);
   }
 
   /// The changes of a stored check. They are not watched: the check changes whenever they do.

@@ -80,8 +80,9 @@ public record StatusHistory(List<StatusChange> changes, long count) {
     return new StatusHistory(completed, count);
   }
 
-  /// Keeps both ends: the start names the target, and the end the cause.
-  private static String shortened(String output) {
+  /// Limits an output to [#MAX_OUTPUT_LENGTH]. Keeps both ends: the start names the target, and the
+  /// end the cause.
+  public static String shortened(String output) {
     if (output.length() <= MAX_OUTPUT_LENGTH) {
       return output;
     }

@@ -10,6 +10,7 @@ import org.consulkv.state.Change;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.ActivityApply;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.kv.BindingApply;
 import org.consulkv.state.kv.ExtendedKvCommand;
@@ -103,6 +104,7 @@ public final class HistoryApply {
           edit.purge(key);
           edit.finish();
         });
+    ActivityApply.purge(txn, key.encoded());
     return new HistoryOutcome.Purged(key, txn.index());
   }
 

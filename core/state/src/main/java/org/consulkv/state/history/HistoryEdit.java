@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Change;
+import org.consulkv.state.Index;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
@@ -292,7 +293,7 @@ final class HistoryEdit {
   /// Advances by whole commands.
   private void makeOldestEvictable() {
     TreeScan<UndoRecord> recent = txn.everything(HistoryTables.LOG, WatchSet.NONE);
-    recent.skipTo(HistoryTables.indexKey(evictableIndex + 1));
+    recent.skipTo(Index.sequenceKey(evictableIndex + 1));
     for (UndoRecord next = recent.next(); next != null; next = recent.next()) {
       if (next.index() > evictableIndex
           && bytes - usage.bytes() <= retention.maxBytes() / RECENT_DIVISOR) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.history.HistoryUnavailableException.Reason;
@@ -65,7 +66,7 @@ public final class HistoryQueries {
   public static boolean hasMoreChanges(StateView view, Key prefix, HistoryPoint point, int limit) {
     TreeScan<UndoRecord> log = view.everything(HistoryTables.LOG, WatchSet.NONE);
     try {
-      log.skipTo(HistoryTables.indexKey(indexOf(view, point) + 1));
+      log.skipTo(Index.sequenceKey(indexOf(view, point) + 1));
     } catch (HistoryUnavailableException _) {
       return false;
     }
@@ -196,7 +197,7 @@ public final class HistoryQueries {
     while (low < high) {
       long middle = (low + high + 1) >>> 1;
       TreeScan<UndoRecord> scan = view.everything(HistoryTables.LOG, WatchSet.NONE);
-      scan.skipTo(HistoryTables.indexKey(middle));
+      scan.skipTo(Index.sequenceKey(middle));
       UndoRecord next = scan.next();
       if (next != null && next.timeMillis() <= millis) {
         low = next.index();

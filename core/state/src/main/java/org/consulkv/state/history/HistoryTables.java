@@ -69,18 +69,8 @@ public final class HistoryTables {
   /// Two zero bytes end the key in an id.
   private static final int TERMINATOR_BYTES = 2;
 
-  /// Encodes an index in order, with five bits in each byte. Every write adds a child to one node
-  /// of this tree and removes one from another, which is cheaper with 32 children than with 256.
-  static Bytes indexKey(long index) {
-    byte[] digits = new byte[Math.ceilDiv(Long.SIZE, 5)];
-    for (int i = 0; i < digits.length; i++) {
-      digits[digits.length - 1 - i] = (byte) ((index >>> (5 * i)) & 31);
-    }
-    return Bytes.owning(digits);
-  }
-
   static Bytes position(long index, Key key) {
-    return indexKey(index).concat(key.encoded());
+    return Index.sequenceKey(index).concat(key.encoded());
   }
 
   static Bytes id(Key key, long sequence) {

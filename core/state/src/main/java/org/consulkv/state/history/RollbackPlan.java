@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
@@ -81,7 +82,7 @@ public record RollbackPlan(long index, List<Step> steps) {
   private static List<Key> changedSince(StateView view, Key prefix, long index) {
     HistoryQueries.requireAllChangedKeys(view, prefix, index);
     TreeScan<UndoRecord> changes = view.everything(HistoryTables.LOG, WatchSet.NONE);
-    changes.skipTo(HistoryTables.indexKey(index + 1));
+    changes.skipTo(Index.sequenceKey(index + 1));
     SortedSet<Key> keys = new TreeSet<>();
     for (UndoRecord change = changes.next(); change != null; change = changes.next()) {
       if (change.key().encoded().startsWith(prefix.encoded())) {

@@ -6,6 +6,9 @@ import java.util.Optional;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.state.Index;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.ActivityApply;
+import org.consulkv.state.activity.Subject;
+import org.consulkv.state.activity.Transition;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.StatusHistory;
@@ -54,6 +57,7 @@ public final class BindingApply {
 
   /// Returns the id of the new check; empty if there is none.
   private static String replaceOwn(Transaction txn, Key key, @Nullable OwnCheck own) {
+    txn.first(BindingTables.ID, key).ifPresent(bound -> recordRemoval(txn, bound));
     removeResult(txn, key);
     if (own == null) {
       return "";
@@ -67,6 +71,7 @@ public final class BindingApply {
   static void valueChanged(Transaction txn, Key key) {
     BoundKey bound = ValueTargets.binding(txn, key).orElse(null);
     if (bound != null) {
+      recordRemoval(txn, bound);
       removeResult(txn, key);
       String ownId = ValueTargets.ID_MARK + register(txn, key, Check.CRITICAL);
       txn.put(
@@ -102,11 +107,46 @@ public final class BindingApply {
     for (ExtendedKvCommand.CheckResult result : report.results()) {
       txn.first(BindingTables.OWN_CHECK, new NodeScopedId(report.node(), result.ownId()))
           .ifPresent(bound -> {
-            storeStatus(txn, bound.key(), result.statusFor(bound), result.output());
+            String status = result.statusFor(bound);
+            recordActivity(txn, bound, status, result.output());
+            storeStatus(txn, bound.key(), status, result.output());
             storeOutput(txn, bound.key(), result.output(), report.presence());
           });
     }
     return KvOutcome.DONE;
+  }
+
+  private static void recordActivity(
+      Transaction txn, BoundKey bound, String status, String output) {
+    String from = stateOf(txn, bound.key());
+    String to = Transition.stateOf(status, Transition.reportsStart(output));
+    if (!from.equals(to)) {
+      ActivityApply.record(txn, Transition.ofCheck(subjectOf(bound), from, to, output));
+    }
+  }
+
+  /// Call it before a key's own check is removed.
+  private static void recordRemoval(Transaction txn, BoundKey bound) {
+    String from = stateOf(txn, bound.key());
+    if (Transition.isFailing(from)) {
+      ActivityApply.record(txn, Transition.of(subjectOf(bound), from, Transition.REMOVED));
+    }
+  }
+
+  /// The state of a key's own check in the activity log; empty if it has none.
+  private static String stateOf(Transaction txn, Key key) {
+    boolean reportsStart =
+        txn.first(BindingTables.OUTPUT_ID, key)
+            .filter(row -> Transition.reportsStart(row.output()))
+            .isPresent();
+    return txn.first(BindingTables.STATUS_ID, key)
+        .map(row -> Transition.stateOf(row.history().status(), !row.reported() || reportsStart))
+        .orElse("");
+  }
+
+  private static Subject subjectOf(BoundKey bound) {
+    OwnCheck own = bound.binding().own();
+    return Subject.of(Subject.Kind.KEY, own == null ? "" : own.node(), bound.key().encoded());
   }
 
   /// @param opened empty to keep the stored presence request
@@ -132,6 +172,7 @@ public final class BindingApply {
     if (txn.lastIndex(BindingTables.BINDINGS) != 0) {
       txn.first(BindingTables.ID, key)
           .ifPresent(bound -> {
+            recordRemoval(txn, bound);
             txn.remove(BindingTables.BINDINGS, bound);
             removeResult(txn, key);
           });
@@ -147,7 +188,13 @@ public final class BindingApply {
 
   static void removeTree(Transaction txn, Key prefix) {
     if (txn.removePrefix(BindingTables.BINDINGS, prefix.encoded())) {
-      txn.removePrefix(BindingTables.STATUSES, prefix.encoded());
+      if (txn.removePrefix(BindingTables.STATUSES, prefix.encoded())) {
+        var tree = Subject.of(Subject.Kind.KEY, "", prefix.encoded());
+        ActivityApply.record(
+            txn,
+            Transition.of(tree, "", Transition.REMOVED)
+                .because("all keys with this prefix were deleted"));
+      }
       txn.removePrefix(BindingTables.OUTPUTS, prefix.encoded());
     }
   }

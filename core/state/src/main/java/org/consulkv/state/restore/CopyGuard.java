@@ -8,6 +8,8 @@ import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.radix.WatchSet;
 
 /// Records which tables clients have changed since the state was copied from a cluster that it
@@ -28,6 +30,9 @@ public final class CopyGuard {
   public static final Table<Changes> TABLE =
       Table.of(27, RestoreCodec.CHANGES, Changes::index, SINGLETON);
 
+  private static final List<Table<?>> NOT_COPIED =
+      List.of(UploadTable.TABLE, Activity.TABLE, ActivityStatus.TABLE);
+
   private CopyGuard() {}
 
   /// Records the tables that the current command has changed. Called after every command of a
@@ -37,7 +42,7 @@ public final class CopyGuard {
     List<String> changed = new ArrayList<>(before.changed());
     for (Table<?> table : txn.schema().tables()) {
       if (txn.lastIndex(table) == txn.index()
-          && table != UploadTable.TABLE
+          && !NOT_COPIED.contains(table)
           && !changed.contains(table.name())) {
         changed.add(table.name());
       }

@@ -11,5 +11,12 @@ public sealed interface SessionCommand extends Command {
 
   /// Removes a session, and releases or deletes the keys that it locked. Succeeds if the session
   /// does not exist.
-  record Destroy(SessionId id) implements SessionCommand {}
+  ///
+  /// @param hasExpired whether its TTL is the reason; only the activity log depends on that
+  record Destroy(SessionId id, boolean hasExpired) implements SessionCommand {
+    /// The request of a client.
+    public Destroy(SessionId id) {
+      this(id, false);
+    }
+  }
 }

@@ -16,6 +16,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.LogCodec;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.acl.AclCodec;
+import org.consulkv.state.activity.ActivityCodec;
 import org.consulkv.state.agentless.AgentlessCodec;
 import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
@@ -69,7 +70,8 @@ public final class CommandCodec {
                 ConfigEntryCodec.COMMANDS,
                 AclCodec.COMMANDS,
                 CaCodec.COMMANDS,
-                ServiceCaCodec.COMMANDS)
+                ServiceCaCodec.COMMANDS,
+                ActivityCodec.COMMANDS)
             .flatMap(List::stream)
             .toList();
 

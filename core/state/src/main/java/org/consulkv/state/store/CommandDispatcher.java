@@ -6,6 +6,8 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.acl.AclApply;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.activity.ActivityApply;
+import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.autopilot.AutopilotApply;
 import org.consulkv.state.autopilot.AutopilotCommand;
@@ -51,6 +53,7 @@ final class CommandDispatcher {
       case SyncCommand sync -> SyncApply.apply(txn, sync);
       case KeyHealthCommand health -> KeyHealthApply.apply(txn, health);
       case HistoryCommand history -> HistoryApply.apply(txn, usage, history);
+      case ActivityCommand activity -> ActivityApply.apply(txn, activity);
       case SessionCommand session -> SessionApply.apply(txn, session);
       case CatalogCommand catalog -> CatalogApply.apply(txn, catalog);
       case AgentlessCommand agentless -> AgentlessApply.apply(txn, agentless);

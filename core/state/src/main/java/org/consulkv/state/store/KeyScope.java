@@ -7,6 +7,9 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityCommand;
+import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.autopilot.AutopilotCommand;
 import org.consulkv.state.ca.CaCommand;
@@ -47,8 +50,9 @@ public record KeyScope(Key prefix) {
           BindingTables.STATUSES,
           BindingTables.OUTPUTS);
 
-  /// Each recorded change can evict those of any other key.
-  private static final List<Table<?>> HISTORY = List.of(HistoryTables.CHANGES, Gap.TABLE);
+  /// Each recorded change can evict any other row.
+  private static final List<Table<?>> LOGS =
+      List.of(HistoryTables.CHANGES, Gap.TABLE, Activity.TABLE, ActivityStatus.TABLE);
 
   /// Returns null unless the command is of a kind that can be applied in the background.
   public static @Nullable KeyScope of(Command command) {
@@ -82,7 +86,7 @@ public record KeyScope(Key prefix) {
   }
 
   Reservation reserve(Snapshot before) {
-    return new Reservation(before, prefix.encoded(), BY_KEY, HISTORY);
+    return new Reservation(before, prefix.encoded(), BY_KEY, LOGS);
   }
 
   /// Whether the outcome of a command, or its effect on rows that are not reserved, may depend on
@@ -101,6 +105,7 @@ public record KeyScope(Key prefix) {
       case ExtendedKvCommand.Renew renew -> contains(renew.key());
       case TxnCommand txn -> txn.operations().stream().anyMatch(this::affects);
       case ExtendedKvCommand.Report _,
+          ActivityCommand _,
           SessionCommand _,
           CatalogCommand _,
           AgentlessCommand _,

@@ -3,6 +3,8 @@ package org.consulkv.state.store;
 import java.util.List;
 import org.consulkv.state.Schema;
 import org.consulkv.state.acl.AclTables;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
@@ -68,7 +70,9 @@ public final class Tables {
               AclTables.TOKEN_LIMITS,
               AgentlessNode.TABLE,
               AgentlessCheck.TABLE,
-              CheckDependent.TABLE));
+              CheckDependent.TABLE,
+              Activity.TABLE,
+              ActivityStatus.TABLE));
 
   private Tables() {}
 }

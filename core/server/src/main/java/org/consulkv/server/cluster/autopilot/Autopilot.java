@@ -228,7 +228,7 @@ public final class Autopilot {
   }
 
   private ServerReport ownReport() {
-    return ServerReport.of(log.get(), identity.cluster().get(), "", 0, 0);
+    return ServerReport.of(log.get(), identity.cluster().get(), "", 0, 0, Duration.ZERO);
   }
 
   private synchronized void answered(

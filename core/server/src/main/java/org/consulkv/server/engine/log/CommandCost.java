@@ -6,6 +6,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.autopilot.AutopilotCommand;
@@ -71,6 +72,7 @@ final class CommandCost {
               CaCommand.Replace _,
               ServiceCaCommand.Replace _,
               CoordinateCommand.Update _,
+              ActivityCommand _,
               KeyHealthCommand.DeleteFailed _ ->
               1;
           default -> COSTLY;

@@ -9,20 +9,28 @@ import org.consulkv.server.engine.settings.ServerLimits;
 import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.health.KeyHealthCommand;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables.LoggedClock;
 import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.SyncCommand;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the [Stamp] of commands that need one: all while history is enabled, and those for
-/// expiring keys and for checks.
+/// expiring keys, and those that may change a check or add to the activity log.
 ///
 /// Threading: thread-safe.
 public final class CommandStamper {
@@ -65,17 +73,30 @@ public final class CommandStamper {
     if (historyConfigured || HistoryQueries.isEnabled(snapshot)) {
       return new Stamp(clock.now().toEpochMilli(), author.get(), reading);
     }
-    return reading != null || mayChangeChecks(logged)
+    return reading != null || needsTime(logged, snapshot)
         ? new Stamp(clock.now().toEpochMilli(), "", reading)
         : null;
   }
 
-  private static boolean mayChangeChecks(Command command) {
+  private static boolean needsTime(Command command, Snapshot state) {
     return switch (command) {
       case AuthorizedCommand authorized ->
-          mayChangeChecks(authorized.command())
+          needsTime(authorized.command(), state)
               || authorized.owners().stream().anyMatch(it -> it.kind() == Ownership.Kind.PROBES);
-      case CatalogCommand.Register _, AgentlessCommand _, TxnCommand _ -> true;
+      case CatalogCommand _,
+          AgentlessCommand _,
+          TxnCommand _,
+          SessionCommand _,
+          KeyHealthCommand _,
+          SyncCommand.Commit _,
+          RestoreCommand.Commit _,
+          ActivityCommand _ ->
+          true;
+      case KvCommand.Delete _, KvCommand.DeleteCas _, KvCommand.DeleteTree _ ->
+          state.lastIndex(BindingTables.BINDINGS) != 0;
+      case KvCommand.ValueWrite write ->
+          state.lastIndex(BindingTables.BINDINGS) != 0
+              && state.first(BindingTables.ID, write.key(), WatchSet.NONE).isPresent();
       default -> false;
     };
   }

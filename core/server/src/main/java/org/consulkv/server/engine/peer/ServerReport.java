@@ -16,6 +16,7 @@ import org.consulkv.state.StateVersion;
 /// @param expect its `bootstrap_expect`
 /// @param storeCapacity how many bytes of rows it can store; 0 if unknown
 /// @param stateVersion the latest state version that it supports
+/// @param leaderless for how long it had no leader before that of `lastTerm`; zero if unknown
 public record ServerReport(
     String id,
     long lastTerm,
@@ -26,10 +27,16 @@ public record ServerReport(
     String promisedTo,
     int expect,
     long storeCapacity,
-    int stateVersion) {
+    int stateVersion,
+    Duration leaderless) {
 
   public static ServerReport of(
-      LogStatus log, String cluster, String promisedTo, int expect, long storeCapacity) {
+      LogStatus log,
+      String cluster,
+      String promisedTo,
+      int expect,
+      long storeCapacity,
+      Duration leaderless) {
     return new ServerReport(
         log.id(),
         log.lastLogTerm(),
@@ -40,6 +47,7 @@ public record ServerReport(
         promisedTo,
         expect,
         storeCapacity,
-        StateVersion.latest());
+        StateVersion.latest(),
+        leaderless);
   }
 }

@@ -175,7 +175,8 @@ public final class Sessions {
   /// Destroys a session whose TTL has expired.
   private CompletableFuture<?> expire(SessionId id) {
     Runnable ended = observer.started(Operation.EXPIRE_SESSION);
-    return destroyed(id, writes.proposeAsLeader(new SessionCommand.Destroy(id))).thenRun(ended);
+    return destroyed(id, writes.proposeAsLeader(new SessionCommand.Destroy(id, true)))
+        .thenRun(ended);
   }
 
   private CompletableFuture<Void> destroyed(SessionId id, CompletableFuture<Outcome> answer) {

@@ -80,7 +80,8 @@ final class FakeServers implements LogMembership, ServerClient {
             "",
             3,
             storeCapacities.getOrDefault(server.name(), 0L),
-            StateVersion.latest());
+            StateVersion.latest(),
+            Duration.ZERO);
     return CompletableFuture.completedFuture(report);
   }
 

@@ -458,7 +458,8 @@ class StateUpgradeTest {
       return version == null
           ? CompletableFuture.failedFuture(new IllegalStateException("no answer"))
           : CompletableFuture.completedFuture(
-              new ServerReport(server.id(), 0, 0, Duration.ZERO, "", "", "", 0, 0, version));
+              new ServerReport(
+                  server.id(), 0, 0, Duration.ZERO, "", "", "", 0, 0, version, Duration.ZERO));
     }
 
     @Override

@@ -1,14 +1,15 @@
-package org.consulkv.server.keyvalue.kv;
+package org.consulkv.server.engine.log;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.ports.Clock;
 
-/// The time by which old changes are dropped. It follows the wall clock, but ignores a jump forward
-/// until that has lasted for the retention time, so that a wrong clock cannot erase the history.
+/// The time by which old changes and rows of the activity log are dropped. It follows the wall
+/// clock, but ignores a jump forward until that has lasted for the retention time, so that a wrong
+/// clock cannot erase them.
 ///
 /// Threading: guarded by its own lock.
-final class RetentionClock {
+public final class RetentionClock {
   private final Clock clock;
 
   /// The accepted difference between the wall clock and the monotonic clock.
@@ -19,7 +20,7 @@ final class RetentionClock {
 
   private long windowStartMillis;
 
-  RetentionClock(Clock clock) {
+  public RetentionClock(Clock clock) {
     this.clock = clock;
     windowStartMillis = monotonicMillis();
     offsetMillis = clock.now().toEpochMilli() - windowStartMillis;
@@ -27,7 +28,7 @@ final class RetentionClock {
   }
 
   /// Milliseconds since 1970; never later than the wall clock.
-  synchronized long nowMillis(Duration retention) {
+  public synchronized long nowMillis(Duration retention) {
     long monotonic = monotonicMillis();
     long current = clock.now().toEpochMilli() - monotonic;
     leastOffsetMillis = Math.min(leastOffsetMillis, current);

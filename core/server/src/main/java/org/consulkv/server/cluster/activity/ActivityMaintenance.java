@@ -1,0 +1,180 @@
+package org.consulkv.server.cluster.activity;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.RetentionClock;
+import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.server.engine.peer.ServerClient;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityCommand;
+import org.consulkv.state.activity.ActivityRetention;
+import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.activity.Servers;
+import org.consulkv.state.radix.WatchSet;
+
+/// The leader's part in the activity log: stores its limits, records elections and changes of the
+/// voters, and drops old rows. Each round compares the state with the facts, so it does not matter
+/// whether an earlier command was lost.
+///
+/// Threading: thread-safe; one round runs at a time, on any thread.
+public final class ActivityMaintenance {
+  /// Bounds the delay after an upgrade is finalized. Changes of the servers wake the task.
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /// While a new cluster waits for its version.
+  private static final Duration START_INTERVAL = Duration.ofMillis(100);
+
+  /// Rows outlive their age by this time, so that one command drops all of a minute.
+  private static final Duration PRUNE_DELAY = Duration.ofMinutes(1);
+
+  private static final int BATCH = 2000;
+
+  private final ReplicatedLog<?> log;
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Peers peers;
+  private final RetentionClock clock;
+  private final ActivityRetention retention;
+  private final PeriodicTask task;
+
+  /// The other agents, and the calls to them.
+  public record Peers(ClusterMembers pool, ServerClient calls) {}
+
+  public ActivityMaintenance(
+      ReplicatedLog<?> log,
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      Peers peers,
+      Clock clock,
+      Timers timers,
+      ActivityRetention retention) {
+    this.log = log;
+    this.writes = writes;
+    this.state = state;
+    this.peers = peers;
+    this.clock = new RetentionClock(clock);
+    this.retention = retention;
+    task = new PeriodicTask("activity_maintenance", timers, Backoff.EVERY_SECOND, _ -> round());
+    log.onLeaderReady(() -> timers.after(Duration.ZERO, task::wake));
+  }
+
+  /// Starts when this server becomes the leader.
+  public void start() {
+    task.start();
+  }
+
+  public void stop() {
+    task.stop();
+  }
+
+  private CompletableFuture<Duration> round() {
+    Snapshot snapshot = state.get();
+    if (snapshot.version() < StateVersion.ACTIVITY || snapshot.reservation() != null) {
+      return CompletableFuture.completedFuture(snapshot.isNew() ? START_INTERVAL : INTERVAL);
+    }
+    ActivityStatus status = ActivityStatus.of(snapshot, WatchSet.NONE);
+    if (!status.retention().equals(retention)) {
+      return propose(new ActivityCommand.Configure(retention));
+    }
+    if (!retention.isEnabled()) {
+      return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+    }
+    LogStatus raft = log.status();
+    // A log in memory has no elections, and its one server is no news.
+    if (raft.term() > 1 || raft.peers().size() > 1) {
+      Servers servers = servers(raft, status.servers());
+      if (!servers.equals(status.servers())) {
+        return timeWithoutLeader(raft, servers.hasLeaderOf(status.servers()))
+            .thenCompose(
+                time -> propose(new ActivityCommand.RecordServers(servers, time.toMillis())));
+      }
+    }
+    long upToMillis = clock.nowMillis(retention.maxAge()) - retention.maxAge().toMillis();
+    return Activity.oldest(snapshot)
+            .filter(row -> row.timeMillis() + PRUNE_DELAY.toMillis() <= upToMillis)
+            .isPresent()
+        ? propose(new ActivityCommand.Prune(upToMillis, BATCH))
+        : CompletableFuture.completedFuture(INTERVAL);
+  }
+
+  private CompletableFuture<Duration> propose(ActivityCommand command) {
+    return writes.proposeAsLeader(command).thenApply(_ -> Duration.ZERO);
+  }
+
+  /// A voter that is not in the pool has no name here, as after a restart of the others. The list
+  /// then stays as it is until that voter returns or is removed.
+  private Servers servers(LogStatus raft, Servers recorded) {
+    List<ClusterMember> servers = serversOfPool();
+    List<Optional<String>> voters =
+        raft.peers().stream()
+            .filter(LogStatus.Peer::voter)
+            .map(peer -> nameOf(peer.id(), servers))
+            .toList();
+    return new Servers(
+        nameOf(raft.id(), servers).orElse(raft.id()),
+        raft.term(),
+        voters.stream().allMatch(Optional::isPresent)
+            ? voters.stream().flatMap(Optional::stream).sorted().collect(Collectors.joining(", "))
+            : recorded.voters());
+  }
+
+  /// Those that are alive come first, because a renamed server is in the pool twice.
+  private List<ClusterMember> serversOfPool() {
+    return peers.pool.members().stream()
+        .filter(member -> member.server().isPresent())
+        .sorted(Comparator.comparing(ClusterMember::status))
+        .toList();
+  }
+
+  private static Optional<String> nameOf(String id, List<ClusterMember> servers) {
+    return servers.stream()
+        .filter(server -> server.id().equals(id))
+        .map(ClusterMember::name)
+        .findFirst();
+  }
+
+  /// A leader that was restarted during the outage asks the others. The least answer counts,
+  /// because a server that was cut off has lacked a leader for longer than the cluster.
+  ///
+  /// @return zero if no server knows it
+  private CompletableFuture<Duration> timeWithoutLeader(LogStatus raft, boolean isRecorded) {
+    Duration own = log.timeWithoutLeader(raft.term());
+    if (isRecorded || own.isPositive()) {
+      return CompletableFuture.completedFuture(own);
+    }
+    List<CompletableFuture<Duration>> answers =
+        serversOfPool().stream()
+            .filter(server -> server.isAlive() && !server.id().equals(raft.id()))
+            .map(server ->
+                peers
+                    .calls
+                    .report(server)
+                    .thenApply(report ->
+                        report.lastTerm() == raft.term() ? report.leaderless() : Duration.ZERO)
+                    .exceptionally(
+                        _ -> Duration.ZERO)) // a server that does not answer knows nothing
+            .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        .thenApply(_ ->
+            answers.stream()
+                .map(CompletableFuture::join)
+                .filter(Duration::isPositive)
+                .min(Duration::compareTo)
+                .orElse(Duration.ZERO));
+  }
+}

@@ -1,0 +1,138 @@
+package org.consulkv.server.cluster.activity;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.filter.Filter;
+import org.consulkv.state.Index;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.Subject;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that a reader asks for. A row must meet all conditions.
+///
+/// The health of an instance depends on its node, and that of a key on the checks that it names. So
+/// a selection by service or key includes the rows about these, as they are connected now.
+///
+/// @param service empty for any
+/// @param node empty for any
+/// @param keyPrefix null for any row; the empty prefix selects those that concern any key
+/// @param sinceMillis the earliest time, since 1970
+/// @param untilMillis the latest time
+public record ActivitySelection(
+    String service,
+    String node,
+    @Nullable Key keyPrefix,
+    long sinceMillis,
+    long untilMillis,
+    Filter<Activity> filter) {
+  /// Returns the test for one evaluation, and for one thread.
+  Predicate<Activity> in(ReadContext context) {
+    return new Test(context);
+  }
+
+  /// Threading: confined to one thread.
+  private final class Test implements Predicate<Activity> {
+    private final ReadContext context;
+
+    /// By node, whether it has an instance of the service.
+    private final Map<FoldedName, Boolean> hosts = new HashMap<>();
+
+    /// The node and id of the checks on which the keys depend, and their nodes with the empty id.
+    /// Null until they are needed.
+    private @Nullable Set<List<FoldedName>> dependencies;
+
+    Test(ReadContext context) {
+      this.context = context;
+    }
+
+    @Override
+    public boolean test(Activity row) {
+      Subject subject = row.transition().subject();
+      return row.timeMillis() >= sinceMillis
+          && row.timeMillis() <= untilMillis
+          && (node.isEmpty() || FoldedName.same(node, subject.node()))
+          && (service.isEmpty() || concernsService(subject))
+          && (keyPrefix == null || concernsKeys(subject, keyPrefix))
+          && filter.test(row);
+    }
+
+    private boolean concernsService(Subject subject) {
+      return isOfNode(subject)
+          ? hosts.computeIfAbsent(FoldedName.of(subject.node()), _ -> hasInstance(subject.node()))
+          : FoldedName.same(service, subject.service());
+    }
+
+    /// The virtual node has no health of its own, and may have very many instances.
+    private boolean hasInstance(String host) {
+      return context.authorizer().allows(Resource.SERVICE, Access.READ, service)
+          && !AgentlessNode.hasName(host)
+          && context
+              .snapshot()
+              .prefix(CatalogTables.SERVICE_ID, Index.nameKey(host), WatchSet.NONE)
+              .stream()
+              .anyMatch(instance -> FoldedName.same(service, instance.name()));
+    }
+
+    private boolean concernsKeys(Subject subject, Key prefix) {
+      return switch (subject.kind()) {
+        case KEY, LOCK -> subject.key().startsWith(prefix.encoded());
+        case CHECK, MAINTENANCE, NODE ->
+            dependencies(prefix)
+                .contains(name(subject.node(), isOfNode(subject) ? "" : subject.checkId()));
+        case INSTANCE, LEADER, VOTERS, RESTORE -> false;
+      };
+    }
+
+    private Set<List<FoldedName>> dependencies(Key prefix) {
+      if (dependencies == null) {
+        dependencies = new HashSet<>();
+        TreeScan<BoundKey> keys =
+            context.snapshot().prefix(BindingTables.ID, prefix.encoded(), WatchSet.NONE);
+        for (BoundKey key;
+            (key = context.authorizer().nextAllowed(keys, BoundKey::key, Access.READ)) != null; ) {
+          add(key.binding(), dependencies);
+        }
+      }
+      return dependencies;
+    }
+
+    private static void add(Binding binding, Set<List<FoldedName>> names) {
+      for (Binding.CheckRef check : binding.checks()) {
+        names.add(name(check.node(), check.id()));
+        names.add(name(check.node(), ""));
+      }
+      Binding.OwnCheck own = binding.own();
+      if (own != null && own.dependsOnNode()) {
+        names.add(name(own.node(), ""));
+      }
+    }
+
+    private static List<FoldedName> name(String host, String checkId) {
+      return List.of(FoldedName.of(host), FoldedName.of(checkId));
+    }
+
+    /// Whether the subject is a node, or its own check or maintenance mode.
+    private static boolean isOfNode(Subject subject) {
+      return switch (subject.kind()) {
+        case CHECK, MAINTENANCE, NODE -> subject.serviceId().isEmpty();
+        case INSTANCE, KEY, LOCK, LEADER, VOTERS, RESTORE -> false;
+      };
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package org.consulkv.server.cluster.activity;
+
+import java.util.stream.Stream;
+import org.consulkv.server.discovery.catalog.CatalogPermissions;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.Subject;
+import org.consulkv.state.activity.Transition;
+import org.jspecify.annotations.Nullable;
+
+/// Decides how much of a row a caller sees: as much as it could have read while the subject
+/// existed. Whoever may read a key sees its status and its lock. The node and the reason need the
+/// permission for its check or session.
+final class ActivityVisibility {
+  private ActivityVisibility() {}
+
+  static boolean seesAll(Authorizer caller) {
+    return Stream.of(
+            Resource.NODE, Resource.SERVICE, Resource.KEY, Resource.SESSION, Resource.OPERATOR)
+        .allMatch(resource -> caller.allows(resource, Access.READ));
+  }
+
+  /// Returns null if the caller may not see the row at all.
+  static @Nullable Activity restrict(Authorizer caller, Activity row) {
+    Subject subject = row.transition().subject();
+    String node = subject.node();
+    return switch (subject.kind()) {
+      case CHECK, MAINTENANCE, INSTANCE, NODE ->
+          CatalogPermissions.mayReadCheck(caller, node, subject.service()) ? row : null;
+      case KEY -> ofKey(caller, row, CatalogPermissions.mayReadNode(caller, node));
+      case LOCK -> ofKey(caller, row, caller.allows(Resource.SESSION, Access.READ, node));
+      case LEADER, VOTERS, RESTORE -> caller.allows(Resource.OPERATOR, Access.READ) ? row : null;
+    };
+  }
+
+  private static @Nullable Activity ofKey(Authorizer caller, Activity row, boolean seesCause) {
+    Transition change = row.transition();
+    Subject subject = change.subject();
+    if (!caller.allows(Resource.KEY, Access.READ, subject.key())) {
+      return null;
+    } else if (seesCause) {
+      return row;
+    }
+    Transition visible =
+        Transition.of(Subject.of(subject.kind(), "", subject.key()), change.from(), change.to())
+            .asFailure(change.isFailure());
+    return new Activity(row.id(), row.index(), row.timeMillis(), row.isPriority(), visible);
+  }
+}

@@ -1,0 +1,88 @@
+package org.consulkv.state.activity;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.StateImage;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.Subject.Kind;
+import org.consulkv.state.radix.WatchSet;
+
+/// The only code that changes the activity log. The code that changes a subject calls [#record].
+///
+/// Nothing is recorded before the upgrade is finalized, or in a provisional state: the exact state
+/// that replaces it gets the rows (ADR 0686).
+public final class ActivityApply {
+  /// The outcome of each [ActivityCommand].
+  public record Done() implements Outcome {}
+
+  private ActivityApply() {}
+
+  public static Outcome apply(Transaction txn, ActivityCommand command) {
+    switch (command) {
+      case ActivityCommand.Configure(var retention) -> edit(txn, log -> log.configure(retention));
+      case ActivityCommand.Prune(long upToMillis, int limit) ->
+          edit(txn, log -> log.prune(upToMillis, limit));
+      case ActivityCommand.RecordServers(Servers servers, long leaderlessMillis) ->
+          edit(txn, log -> recordServers(log, servers, leaderlessMillis));
+    }
+    return new Done();
+  }
+
+  /// Adds a row, unless the log is disabled.
+  public static void record(Transaction txn, Transition change) {
+    if (isWritable(txn) && ActivityStatus.of(txn, WatchSet.NONE).retention().isEnabled()) {
+      edit(txn, log -> log.append(change));
+    }
+  }
+
+  /// Removes the rows about a key. Their reasons may quote its former values.
+  public static void purge(Transaction txn, Bytes key) {
+    if (txn.lastIndex(Activity.TABLE) != 0 && !key.isEmpty()) {
+      edit(txn, log -> log.removeIf(row -> row.transition().subject().key().equals(key)));
+    }
+  }
+
+  /// As [Transaction#restore], but the log stays that of this cluster, and gets a row.
+  public static void restore(Transaction txn, StateImage image) {
+    List<Activity> own = txn.rows(Activity.TABLE).toList();
+    ActivityStatus status = ActivityStatus.of(txn, WatchSet.NONE);
+    txn.restore(image);
+    if (isWritable(txn)) {
+      txn.rows(Activity.TABLE).toList().forEach(row -> txn.remove(Activity.TABLE, row));
+      own.forEach(row -> txn.put(Activity.TABLE, row));
+      new ActivityLog(txn, status).save();
+      record(
+          txn,
+          Transition.of(Subject.of(Kind.RESTORE, ""), "", Transition.RESTORED)
+              .because("a snapshot of index " + image.index() + " replaced the state"));
+    }
+  }
+
+  private static void recordServers(ActivityLog log, Servers now, long leaderlessMillis) {
+    Servers before = log.replace(now);
+    if (!now.hasLeaderOf(before)) {
+      var leader = Subject.of(Kind.LEADER, now.leader());
+      String reason = "term " + now.term();
+      log.append(
+          new Transition(leader, before.leader(), now.leader(), false, reason, leaderlessMillis));
+    }
+    if (!now.voters().equals(before.voters())) {
+      log.append(Transition.of(Subject.of(Kind.VOTERS, ""), before.voters(), now.voters()));
+    }
+  }
+
+  private static boolean isWritable(Transaction txn) {
+    return txn.version() >= StateVersion.ACTIVITY && txn.reservation() == null;
+  }
+
+  private static void edit(Transaction txn, Consumer<ActivityLog> change) {
+    if (isWritable(txn)) {
+      var log = new ActivityLog(txn, ActivityStatus.of(txn, WatchSet.NONE));
+      change.accept(log);
+      log.save();
+    }
+  }
+}

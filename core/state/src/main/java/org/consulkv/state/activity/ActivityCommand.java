@@ -1,0 +1,23 @@
+package org.consulkv.state.activity;
+
+import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+
+/// A command of the leader for the activity log. All other rows are effects of other commands.
+public sealed interface ActivityCommand extends Command {
+  @Override
+  default int requiredVersion() {
+    return StateVersion.ACTIVITY;
+  }
+
+  /// Changes the limits, or deletes the log.
+  record Configure(ActivityRetention retention) implements ActivityCommand {}
+
+  /// Drops at most `limit` rows up to and including a time.
+  record Prune(long upToMillis, int limit) implements ActivityCommand {}
+
+  /// Adds a row for the leader and one for the voters, if they differ from the last.
+  ///
+  /// @param leaderlessMillis as in [Transition]
+  record RecordServers(Servers servers, long leaderlessMillis) implements ActivityCommand {}
+}

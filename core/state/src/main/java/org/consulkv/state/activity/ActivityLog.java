@@ -1,0 +1,158 @@
+package org.consulkv.state.activity;
+
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.ActivityStatus.Mark;
+import org.consulkv.state.radix.TreeScan;
+
+/// Adds and drops rows of the activity log, and keeps its totals.
+///
+/// In a plain queue, one flapping check or the failure of a rack would push out everything that
+/// happened before, which is what an operator then needs. So the log has two parts, each a queue. A
+/// new row gets _priority_ unless its subject, or the whole cluster, has had its quota in the
+/// present interval of ten minutes. Otherwise it is _ordinary_. Either part may use all the memory,
+/// but when the log is full, the one with more than half of it loses its oldest row.
+///
+/// **Invariant.** After [#save], the rows fit into `maxBytes`.
+///
+/// **Why a flood is harmless.** The quota of an interval is the 144th part of half the memory, and
+/// a day has 144 intervals. Ordinary rows never evict from a priority part that has less than half.
+/// So a row with priority stays for about a day, whatever follows. Rows about the cluster itself
+/// are rare and explain the others, so only the quota of their subject applies to them.
+///
+/// The constants decide what is stored, so other values need a new state version.
+///
+/// Threading: confined to the apply thread.
+final class ActivityLog {
+  private static final long INTERVAL_MILLIS = Duration.ofMinutes(10).toMillis();
+  private static final int INTERVALS_PER_DAY = 144;
+
+  /// The rows with priority that one subject gets in an interval.
+  private static final int SUBJECT_QUOTA = 12;
+
+  /// Bounds the rows that are visited to count those of a subject.
+  private static final long MAX_INTERVAL_BYTES = 128 << 10;
+
+  private final Transaction txn;
+  private final long nowMillis;
+  private ActivityRetention retention;
+  private Servers servers;
+  private Mark last;
+  private Mark dropped;
+  private long priorityBytes;
+  private long ordinaryBytes;
+  private Mark interval;
+  private long intervalBytes;
+
+  ActivityLog(Transaction txn, ActivityStatus status) {
+    this.txn = txn;
+    // A command that was proposed before the upgrade was finalized may have no time.
+    nowMillis = txn.timeMillis() == 0 ? status.last().timeMillis() : txn.timeMillis();
+    retention = status.retention();
+    servers = status.servers();
+    last = status.last();
+    dropped = status.index() == 0 ? new Mark(0, nowMillis) : status.dropped();
+    priorityBytes = status.priorityBytes();
+    ordinaryBytes = status.ordinaryBytes();
+    interval = status.interval();
+    intervalBytes = status.intervalBytes();
+  }
+
+  void append(Transition change) {
+    last = new Mark(last.id() + 1, nowMillis);
+    if (interval.id() == 0 || Math.abs(nowMillis - interval.timeMillis()) >= INTERVAL_MILLIS) {
+      interval = last;
+      intervalBytes = 0;
+    }
+    int bytes = Activity.bytesOf(change);
+    boolean isPriority = isWithinQuotas(change.subject(), bytes);
+    txn.put(Activity.TABLE, new Activity(last.id(), txn.index(), nowMillis, isPriority, change));
+    intervalBytes += isPriority ? bytes : 0;
+    count(isPriority, bytes);
+  }
+
+  private boolean isWithinQuotas(Subject subject, int bytes) {
+    long quota = Math.min(retention.maxBytes() / 2 / INTERVALS_PER_DAY, MAX_INTERVAL_BYTES);
+    if (!subject.kind().isOfCluster() && intervalBytes + bytes > quota) {
+      return false;
+    }
+    int used = 0;
+    TreeScan<Activity> rows = Activity.from(txn, true, interval.id());
+    for (Activity row = rows.next(); row != null && used < SUBJECT_QUOTA; row = rows.next()) {
+      used += subject.sharesQuotaWith(row.transition().subject()) ? 1 : 0;
+    }
+    return used < SUBJECT_QUOTA;
+  }
+
+  /// Stores the present servers, and returns those that were stored before.
+  Servers replace(Servers present) {
+    Servers before = servers;
+    servers = present;
+    return before;
+  }
+
+  /// The time in which the log was disabled takes an id, so that its readers see a gap.
+  void configure(ActivityRetention next) {
+    if (next.isEnabled() && !retention.isEnabled()) {
+      last = new Mark(last.id() + 1, nowMillis);
+      dropped = last;
+      servers = Servers.NONE;
+    }
+    retention = next;
+  }
+
+  void prune(long upToMillis, int limit) {
+    for (int i = 0; i < limit; i++) {
+      Activity oldest = Activity.oldest(txn).orElse(null);
+      if (oldest == null || oldest.timeMillis() > upToMillis) {
+        return;
+      }
+      drop(oldest);
+    }
+  }
+
+  /// Removes rows without leaving a gap.
+  void removeIf(Predicate<Activity> test) {
+    txn.rows(Activity.TABLE).stream().filter(test).toList().forEach(this::remove);
+  }
+
+  /// Evicts rows until the rest fits, and stores the totals.
+  void save() {
+    while (priorityBytes + ordinaryBytes > retention.maxBytes()) {
+      drop(Activity.oldest(txn, priorityBytes > ordinaryBytes).orElseThrow());
+    }
+    txn.put(
+        ActivityStatus.TABLE,
+        new ActivityStatus(
+            retention,
+            servers,
+            last,
+            dropped,
+            priorityBytes,
+            ordinaryBytes,
+            interval,
+            intervalBytes,
+            txn.index()));
+  }
+
+  private void drop(Activity row) {
+    remove(row);
+    dropped =
+        new Mark(
+            Math.max(dropped.id(), row.id()), Math.max(dropped.timeMillis(), row.timeMillis()));
+  }
+
+  private void remove(Activity row) {
+    txn.remove(Activity.TABLE, row);
+    count(row.isPriority(), -Activity.bytesOf(row.transition()));
+  }
+
+  private void count(boolean isPriority, int bytes) {
+    if (isPriority) {
+      priorityBytes += bytes;
+    } else {
+      ordinaryBytes += bytes;
+    }
+  }
+}
