@@ -50,7 +50,7 @@ class RetryableWritesTest {
 
   private final TestScale scale = TestScale.ofThisRun();
   private final AtomicLong increments = new AtomicLong();
-  private final AtomicLong instances = new AtomicLong();
+  private final AtomicLong numbers = new AtomicLong();
   private final AtomicLong answers = new AtomicLong();
   private final AtomicLong slowestNanos = new AtomicLong();
   private final Set<String> sessions = ConcurrentHashMap.newKeySet();
@@ -122,7 +122,7 @@ class RetryableWritesTest {
 
   /// A deregistration that ran twice would not find its instance.
   private void registerAndDeregister(Node through) {
-    String id = "web-" + instances.incrementAndGet();
+    String id = "web-" + numbers.incrementAndGet();
     String definition =
         "{\"Name\":\"web\",\"ID\":\""
             + id
@@ -199,7 +199,17 @@ class RetryableWritesTest {
           .filter(isSet -> isSet)
           .ifPresent(_ -> increments.incrementAndGet());
       send(through, () -> creator.create(Duration.ZERO)).ifPresent(sessions::add);
+      writeAndReadBack(kv, through);
       further.accept(through);
+    }
+  }
+
+  /// Most repeated check-and-sets are refused, so they would not show a damaged value.
+  private void writeAndReadBack(Kv kv, Node through) {
+    String value = "value-" + numbers.incrementAndGet();
+    if (send(through, () -> kv.put(value, value)).isPresent()) {
+      send(through, () -> kv.get(value, Kv.ReadConsistency.DEFAULT))
+          .ifPresent(read -> assertThat(read.entries().getFirst().value()).isEqualTo(value));
     }
   }
 

@@ -336,9 +336,10 @@ public final class RequestForwarder implements Forwarder {
       request.fail(lacksState ? replica().refusal() : failure);
     }
 
+    /// An inquiry is not cancelled, because its write may follow, and needs the body.
     @Override
     protected void cancelOnDisconnect(CompletableFuture<?> answer) {
-      if (answer.isDone()) {
+      if (answer.isDone() || attempt != null) {
         return;
       }
       request

@@ -54,6 +54,11 @@ final class ClientExchange implements Exchange {
   private final int headBytes;
   private MemoryBudget.@Nullable Transfer memory;
   private @Nullable BodyBuffer body;
+
+  /// The length of a write's body after that was freed. A late step then refuses the request, and
+  /// does not take it for one with an empty body.
+  private long releasedLength;
+
   private @Nullable BodyStream stream;
   private @Nullable PendingResponse waiting;
 
@@ -135,7 +140,7 @@ final class ClientExchange implements Exchange {
 
   @Override
   public long bodyLength() {
-    return body == null ? 0 : body.length();
+    return body == null ? releasedLength : body.length();
   }
 
   @Override
@@ -497,6 +502,7 @@ final class ClientExchange implements Exchange {
 
   /// Frees the request's memory.
   private void release() {
+    releasedLength = method.equals("GET") ? 0 : bodyLength();
     body = null;
     handler = Answered.INSTANCE;
     if (memory != null) {

@@ -77,7 +77,7 @@ public interface Exchange {
   }
 
   /// Registers a response that is sent later. It is notified if the client disconnects, or has
-  /// already done so, and if the listener stops.
+  /// already done so, and if the listener stops. This frees the body.
   void setPending(PendingResponse answer);
 
   /// Returns the request to the agent that forwarded it, because this agent knows no leader. The

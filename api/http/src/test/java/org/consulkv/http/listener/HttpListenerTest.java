@@ -262,6 +262,16 @@ class HttpListenerTest {
   }
 
   @Test
+  void aWriteWhoseBodyWasFreedDoesNotLookEmpty() throws Exception {
+    try (RawClient client = client()) {
+      client.put("/park/write", "value");
+      Exchange exchange = application.parked.take();
+
+      assertThat(exchange.loop().submit(exchange::bodyLength).get()).isEqualTo(5);
+    }
+  }
+
+  @Test
   void notifiesAPendingResponseThatIsSetAfterTheClientDisconnected() throws Exception {
     Exchange exchange;
     try (RawClient client = client()) {
