@@ -89,6 +89,7 @@ nav:
           - Discovery guarantees: reference/discovery.md
           - Health check reference: reference/health-checks.md
           - Agentless registration: reference/agentless.md
+          - Activity log API: reference/activity.md
           - Health-checked key API: reference/key-health.md
           - Java reference: reference/jvm.md
       - Compatibility:

@@ -113,6 +113,7 @@ class RoutePermissionsTest {
   private static final Map<String, String> RESOURCES =
       Map.ofEntries(
           Map.entry("/v1/acl", "acl"),
+          Map.entry("/v1/activity", "node"),
           Map.entry("/v1/agent", "agent"),
           Map.entry("/v1/agent/check", "service"),
           Map.entry("/v1/agent/check/register", "node"),

@@ -28,8 +28,12 @@ final class ActivityLog {
   private static final long INTERVAL_MILLIS = Duration.ofMinutes(10).toMillis();
   private static final int INTERVALS_PER_DAY = 144;
 
-  /// The rows with priority that one subject gets in an interval.
+  /// The most rows with priority that one subject gets in an interval.
   private static final int SUBJECT_QUOTA = 12;
+
+  /// Only so many of them may come from the second half of the interval's quota, which a few
+  /// flapping subjects would otherwise use up.
+  private static final int FIRST_ROWS = 2;
 
   /// Bounds the rows that are visited to count those of a subject.
   private static final long MAX_INTERVAL_BYTES = 128 << 10;
@@ -74,15 +78,17 @@ final class ActivityLog {
 
   private boolean isWithinQuotas(Subject subject, int bytes) {
     long quota = Math.min(retention.maxBytes() / 2 / INTERVALS_PER_DAY, MAX_INTERVAL_BYTES);
-    if (!subject.kind().isOfCluster() && intervalBytes + bytes > quota) {
+    long needed = subject.kind().isOfCluster() ? 0 : intervalBytes + bytes;
+    if (needed > quota) {
       return false;
     }
+    int allowed = needed > quota / 2 ? FIRST_ROWS : SUBJECT_QUOTA;
     int used = 0;
     TreeScan<Activity> rows = Activity.from(txn, true, interval.id());
-    for (Activity row = rows.next(); row != null && used < SUBJECT_QUOTA; row = rows.next()) {
+    for (Activity row = rows.next(); row != null && used < allowed; row = rows.next()) {
       used += subject.sharesQuotaWith(row.transition().subject()) ? 1 : 0;
     }
-    return used < SUBJECT_QUOTA;
+    return used < allowed;
   }
 
   /// Stores the present servers, and returns those that were stored before.

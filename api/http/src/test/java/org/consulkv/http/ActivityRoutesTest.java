@@ -1,0 +1,256 @@
+package org.consulkv.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.http.RunningApi.MANAGEMENT;
+import static org.consulkv.http.StreamClient.NDJSON;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.time.Instant;
+import java.util.List;
+import org.consulkv.http.listener.RawClient;
+import org.consulkv.state.activity.ActivityCommand;
+import org.consulkv.state.activity.Servers;
+import org.consulkv.testkit.machine.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+class ActivityRoutesTest {
+  private final RunningApi api = RunningApi.secured();
+
+  @AfterEach
+  void close() {
+    api.close();
+  }
+
+  private String put(String path, String body) {
+    RawClient.Answer answer = api.send(MANAGEMENT, "PUT", "/v1/" + path, body);
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    return answer.text();
+  }
+
+  private void report(String node, String service, String status) {
+    put(
+        "catalog/register",
+        """
+        {"Node": "%1$s", "Address": "10.0.0.1", "Service": {"Service": "%2$s"},
+         "Check": {"CheckID": "%2$s", "Name": "c", "ServiceID": "%2$s", "Status": "%3$s", "Output": "why"}}
+        """
+            .formatted(node, service, status));
+  }
+
+  private void failNode(String node) {
+    put(
+        "catalog/register",
+        """
+        {"Node": "%s", "Address": "10.0.0.1", "Check": {"Name": "disk", "Status": "critical", "Output": "full"}}
+        """
+            .formatted(node));
+  }
+
+  private JsonNode page(String token, String query) throws IOException {
+    RawClient.Answer answer = api.send(token, "GET", "/v1/activity?" + query, "");
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    return StreamClient.JSON.readTree(answer.text());
+  }
+
+  /// The kind, node, service and key of each row.
+  private List<String> rows(String token, String query) throws IOException {
+    return page(token, query)
+        .path("Rows")
+        .valueStream()
+        .map(row ->
+            String.join(
+                "/",
+                List.of("Kind", "Node", "ServiceName", "Key").stream()
+                    .map(name -> row.path(name).asText())
+                    .toList()))
+        .toList();
+  }
+
+  private static String filter(String expression) {
+    return "filter=" + URLEncoder.encode(expression, UTF_8);
+  }
+
+  @Test
+  void aRowSaysWhatHappenedWhenAndWhy() throws IOException {
+    Instant before = Instant.now().minusSeconds(1);
+    report("a", "web", "passing");
+    report("a", "web", "critical");
+
+    JsonNode row = page(MANAGEMENT, "since=1h&" + filter("Failure == true")).path("Rows").get(0);
+
+    assertThat(Instant.parse(row.path("Time").asText())).isAfter(before);
+    assertThat(List.of("CheckID", "From", "To", "Reason").stream().map(it -> row.path(it).asText()))
+        .containsExactly("web", "passing", "critical", "why");
+    assertThat(rows(MANAGEMENT, "until=1h")).isEmpty();
+  }
+
+  @Test
+  void aServiceIncludesItsNodesAndAKeyTheChecksThatItNames() throws IOException {
+    report("a", "web", "passing");
+    report("b", "db", "passing");
+    report("b", "cache", "passing");
+    put("kv/app/db?check=b/db", "");
+    long start = page(MANAGEMENT, "").path("Next").asLong();
+    failNode("a");
+    report("b", "db", "critical");
+    report("b", "cache", "critical");
+
+    assertThat(rows(MANAGEMENT, "service=WEB&after=" + start)).containsExactly("check/a//");
+    assertThat(rows(MANAGEMENT, "key=app/&after=" + start)).containsExactly("check/b/db/");
+    assertThat(rows(MANAGEMENT, "node=b&after=" + start))
+        .containsExactly("check/b/db/", "check/b/cache/");
+  }
+
+  @Test
+  void pagesInBothDirections() throws IOException {
+    List.of("a", "b", "c").forEach(service -> report("n", service, "passing"));
+    String instances = filter("Kind == instance") + "&node=n&limit=2";
+
+    JsonNode first = page(MANAGEMENT, instances);
+    JsonNode latest = page(MANAGEMENT, instances + "&latest");
+
+    assertThat(first.findValuesAsText("ServiceName")).containsExactly("a", "b");
+    assertThat(latest.findValuesAsText("ServiceName")).containsExactly("b", "c");
+    assertThat(List.of(first, latest))
+        .allMatch(it -> it.path("More").asBoolean() && !it.path("Gap").asBoolean());
+    assertThat(rows(MANAGEMENT, instances + "&after=" + first.path("Next")))
+        .containsExactly("instance/n/c/");
+    assertThat(rows(MANAGEMENT, instances + "&latest&before=" + latest.findValue("ID")))
+        .containsExactly("instance/n/a/");
+  }
+
+  @Test
+  void aTokenSeesOnlyTheSubjectsThatItMayRead() throws IOException {
+    report("a", "web", "critical");
+    report("a", "db", "critical");
+    report("b", "web", "critical");
+    put("catalog/deregister", "{\"Node\": \"a\"}");
+    api.server
+        .writes()
+        .propose(new ActivityCommand.RecordServers(new Servers("s", 2, "s"), 0))
+        .join();
+
+    String web =
+        api.token("service \"web\" { policy = \"read\" } node \"a\" { policy = \"read\" }");
+
+    assertThat(rows(web, ""))
+        .containsExactly(
+            "node/a//", "instance/a/web/", "check/a/web/", "instance/a/web/", "node/a//");
+    assertThat(rows(api.token("operator = \"read\""), ""))
+        .containsExactly("leader/s//", "voters///");
+    assertThat(rows("", "")).isEmpty();
+  }
+
+  @Test
+  void aReaderOfAKeyCannotFindItsSessionsNodeOrNameWithAFilter() throws IOException {
+    report("a", "web", "passing");
+    String session =
+        StreamClient.JSON
+            .readTree(
+                put(
+                    "session/create",
+                    "{\"Node\": \"a\", \"Name\": \"secret\", \"NodeChecks\": []}"))
+            .path("ID")
+            .asText();
+    put("kv/locks/a?acquire=" + session, "");
+    put("session/destroy/" + session, "");
+    String token = api.token("key_prefix \"locks/\" { policy = \"read\" }");
+    String secret = filter("Reason contains secret");
+
+    assertThat(rows(MANAGEMENT, secret)).containsExactly("lock/a//locks/a");
+    assertThat(rows(token, "")).containsExactly("lock///locks/a");
+    assertThat(rows(token, secret)).isEmpty();
+    assertThat(rows(token, "node=a")).isEmpty();
+    assertThat(rows(api.token("key \"other\" { policy = \"read\" }"), "")).isEmpty();
+  }
+
+  @Test
+  void reportsAGapOnlyToReadersThatMissRows() throws IOException {
+    report("a", "web", "passing");
+    long seen = page(MANAGEMENT, "").path("Next").asLong();
+
+    api.server.writes().propose(new ActivityCommand.Prune(Long.MAX_VALUE, 1000)).join();
+
+    assertThat(page(MANAGEMENT, "after=" + (seen - 1)).path("Gap").asBoolean()).isTrue();
+    assertThat(page(MANAGEMENT, "after=" + seen).path("Gap").asBoolean()).isFalse();
+    assertThat(page(MANAGEMENT, "since=" + Instant.now().plusSeconds(60)).path("Gap").asBoolean())
+        .isFalse();
+    JsonNode ofOtherCluster = page(MANAGEMENT, "after=1000000");
+    assertThat(ofOtherCluster.path("Gap").asBoolean()).isTrue();
+    assertThat(ofOtherCluster.path("Next").asLong()).isEqualTo(seen);
+  }
+
+  @Test
+  void aBlockingQueryEndsWithTheNextRow() throws IOException {
+    report("a", "web", "passing");
+    RawClient.Answer first = api.send(MANAGEMENT, "GET", "/v1/activity", "");
+    try (RawClient client = api.client()) {
+      client.get(
+          "/v1/activity?token="
+              + MANAGEMENT
+              + "&index="
+              + first.header("X-Consul-Index")
+              + "&after="
+              + StreamClient.JSON.readTree(first.text()).path("Next"));
+      Await.until(() -> api.parked() == 1);
+
+      report("a", "web", "critical");
+
+      assertThat(StreamClient.JSON.readTree(client.answer().text()).findValuesAsText("To"))
+          .containsExactly("critical");
+    }
+  }
+
+  @Test
+  void aStreamHasEachSelectedRowOnceAndResumes() throws IOException {
+    String target =
+        "/v1/activity?token=" + MANAGEMENT + "&" + filter("Kind == check and ServiceName == web");
+    report("a", "web", "warning");
+    String id;
+    try (var stream = new StreamClient(api.client(), target, NDJSON)) {
+      assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("warning");
+      Await.until(() -> api.parked() == 1);
+      report("a", "db", "critical");
+      report("a", "web", "critical");
+      JsonNode event = stream.next("activity");
+      assertThat(event.at("/Row/To").asText()).isEqualTo("critical");
+      id = event.path("ID").asText();
+    }
+    report("a", "web", "passing");
+
+    try (var stream = new StreamClient(api.client(), target, NDJSON, "Last-Event-ID: " + id)) {
+      assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("passing");
+    }
+    api.server.writes().propose(new ActivityCommand.Prune(Long.MAX_VALUE, 1000)).join();
+    try (var stream = new StreamClient(api.client(), target, NDJSON, "Last-Event-ID: " + id)) {
+      stream.next("gap");
+      report("a", "web", "warning");
+      assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("warning");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "since=yesterday,since",
+    "since=-1h,since",
+    "until=03:12,until",
+    "limit=0,limit",
+    "limit=10001,limit",
+    "after=-1,after",
+    "before=x,before"
+  })
+  void namesAnInvalidParameter(String query, String name) {
+    RawClient.Answer answer = api.send(MANAGEMENT, "GET", "/v1/activity?" + query, "");
+
+    assertThat(answer.status()).isEqualTo(400);
+    assertThat(answer.text()).startsWith("Invalid " + name + " ").contains("must be");
+  }
+}

@@ -1,0 +1,261 @@
+package org.consulkv.state.activity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.state.TestStore.ALICE;
+import static org.consulkv.state.catalog.Check.CRITICAL;
+import static org.consulkv.state.catalog.Check.PASSING;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.StartingOutput;
+import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.TestStore;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionCommand;
+import org.junit.jupiter.api.Test;
+
+class ActivityApplyTest {
+  private TestStore driver = new TestStore();
+  private long seen;
+
+  /// The rows since the last call. A failure ends with an exclamation mark.
+  private List<String> news() {
+    List<String> rows = new ArrayList<>();
+    Activity.after(driver.store.snapshot(), seen, WatchSet.NONE)
+        .forEachRemaining(row -> {
+          seen = row.id();
+          Transition it = row.transition();
+          rows.add(
+              Ascii.lower(it.subject().kind().name())
+                  + (" " + it.from() + ">" + it.to())
+                  + (it.reason().isEmpty() ? "" : " (" + it.reason() + ")")
+                  + (it.isFailure() ? "!" : ""));
+        });
+    return rows;
+  }
+
+  private void report(String status, String output) {
+    driver.register(
+        "n",
+        Service.of("n", "web-1", "web", 80),
+        TestStore.check("n", "c", "web-1", status).withResult(status, output));
+  }
+
+  private void startHealthy() {
+    report(PASSING, "");
+    news();
+  }
+
+  @Test
+  void aHealthyStartIsNoFailure() {
+    report(CRITICAL, "");
+    report(CRITICAL, StartingOutput.TEXT);
+    report(CRITICAL, GraceOutput.of("refused"));
+    report(PASSING, "200 OK");
+
+    assertThat(news())
+        .containsExactly("node >registered", "instance >registered", "check starting>passing");
+  }
+
+  @Test
+  void theFirstResultAfterAGracePeriodCanBeAFailure() {
+    report(CRITICAL, GraceOutput.of("refused"));
+    news();
+
+    report(CRITICAL, "refused");
+
+    assertThat(news()).containsExactly("check starting>critical (refused)!");
+  }
+
+  @Test
+  void recordsAFailureOnceAlsoWithoutAnOutput() {
+    startHealthy();
+
+    report(CRITICAL, "");
+    report(CRITICAL, "TTL expired");
+    report(PASSING, "");
+
+    assertThat(news()).containsExactly("check passing>critical!", "check critical>passing");
+  }
+
+  @Test
+  void maintenanceExcusesAFailureOnlyWhileItLasts() {
+    startHealthy();
+
+    driver.register("n", Check.of("n", Check.NODE_MAINTENANCE, "m", CRITICAL));
+    report(CRITICAL, "refused");
+    driver.apply(new CatalogCommand.Deregister("n", "", Check.NODE_MAINTENANCE));
+
+    assertThat(news())
+        .containsExactly(
+            "maintenance off>on",
+            "check passing>critical (refused)",
+            "maintenance on>off",
+            "check critical>critical (still critical after maintenance: refused)!");
+  }
+
+  @Test
+  void aRemovalEndsTheFailuresOfItsSubject() {
+    startHealthy();
+    report(CRITICAL, "refused");
+    driver.register("n", Check.of("n", "disk", "disk", Check.WARNING));
+    news();
+
+    driver.apply(new CatalogCommand.Deregister("n", "", "disk"));
+    driver.apply(new CatalogCommand.Deregister("n", "", ""));
+
+    assertThat(news())
+        .containsExactly(
+            "check warning>removed",
+            "instance registered>deregistered (check c was critical)",
+            "node registered>deregistered");
+  }
+
+  @Test
+  void aCommandThatIsRolledBackLeavesNoRow() {
+    startHealthy();
+
+    driver.register(
+        "n", Service.of("n", "api-1", "api", 80), TestStore.check("n", "x", "missing", PASSING));
+
+    assertThat(news()).isEmpty();
+  }
+
+  @Test
+  void onlyALockThatIsLostInvoluntarilyIsAFailure() {
+    startHealthy();
+    for (Command end :
+        List.of(
+            new SessionCommand.Destroy(TestStore.id(ALICE)),
+            new SessionCommand.Destroy(TestStore.id(ALICE), true),
+            new CatalogCommand.Deregister("n", "", "c"))) {
+      driver.session(ALICE, "n", Session.Behavior.RELEASE, "c");
+      driver.lock("lock", "", ALICE);
+      driver.apply(end);
+    }
+
+    String released = "lock held>released (session " + ALICE;
+    assertThat(news())
+        .containsExactly(
+            released + " was destroyed)",
+            released + " was not renewed within its TTL)!",
+            released + " lost one of its health checks)!");
+  }
+
+  private void bind(String key) {
+    var own = new Binding.OwnCheck("n", "ttl", "", Bytes.EMPTY, Duration.ofMinutes(1), CRITICAL);
+    driver.put(key, "");
+    driver.apply(
+        new ExtendedKvCommand.Bind(Key.of(key), new Binding(List.of(), own, Duration.ZERO)));
+  }
+
+  private void beat(String key, String status, String output) {
+    String id =
+        driver
+            .store
+            .snapshot()
+            .first(BindingTables.ID, Key.of(key), WatchSet.NONE)
+            .orElseThrow()
+            .ownId();
+    driver.apply(
+        new ExtendedKvCommand.Report(
+            "n", List.of(new ExtendedKvCommand.CheckResult(id, status, output)), ""));
+  }
+
+  @Test
+  void followsTheOwnCheckOfAKey() {
+    bind("jobs/a");
+    bind("jobs/b");
+
+    beat("jobs/a", PASSING, "");
+    beat("jobs/a", CRITICAL, "late");
+    beat("jobs/a", CRITICAL, "later");
+    driver.delete("jobs/a");
+    driver.apply(new KvCommand.DeleteTree(Key.of("jobs/")));
+
+    assertThat(news())
+        .containsExactly(
+            "key starting>passing",
+            "key passing>critical (late)!",
+            "key critical>removed",
+            "key >removed (all keys with this prefix were deleted)");
+  }
+
+  @Test
+  void aPurgeRemovesTheRowsOfItsKey() {
+    bind("secret");
+    bind("other");
+    beat("secret", CRITICAL, "the former value");
+    beat("other", PASSING, "");
+
+    driver.apply(new HistoryCommand.Purge(Key.of("secret")));
+
+    assertThat(news()).containsExactly("key starting>passing");
+  }
+
+  @Test
+  void aRestoreKeepsTheLogOfThisCluster() throws IOException {
+    var other = new TestStore();
+    other.register("elsewhere", Check.of("elsewhere", "disk", "disk", Check.WARNING));
+    report(PASSING, "");
+
+    driver.apply(
+        new RestoreCommand.Begin(7),
+        new RestoreCommand.Chunk(7, 0, Bytes.owning(other.image())),
+        new RestoreCommand.Commit(7, 1));
+
+    assertThat(news())
+        .containsExactly(
+            "node >registered",
+            "instance >registered",
+            "restore >restored (a snapshot of index 2 replaced the state)");
+    var reloaded = new TestStore();
+    reloaded.restore(driver.image());
+    assertThat(reloaded.checksum()).isEqualTo(driver.checksum());
+    assertThat(reloaded.store.bytes()).isEqualTo(driver.store.bytes());
+  }
+
+  @Test
+  void recordsEachElectionAndListOfVotersOnce() {
+    for (Servers servers :
+        List.of(
+            new Servers("a", 2, "a, b"),
+            new Servers("a", 2, "a, b"),
+            new Servers("a", 2, "a"),
+            new Servers("a", 3, "a"))) {
+      driver.apply(new ActivityCommand.RecordServers(servers, 0));
+    }
+
+    assertThat(news())
+        .containsExactly(
+            "leader >a (term 2)", "voters >a, b", "voters a, b>a", "leader a>a (term 3)");
+  }
+
+  @Test
+  void storesNothingThatTheFormerReleaseWouldNot() {
+    driver = new TestStore(StateVersion.OF_PREVIOUS_RELEASE);
+
+    report(CRITICAL, "");
+    report(PASSING, "");
+
+    assertThat(driver.store.snapshot().lastIndex(Activity.TABLE)).isZero();
+    assertThat(driver.store.snapshot().lastIndex(ActivityStatus.TABLE)).isZero();
+  }
+}
