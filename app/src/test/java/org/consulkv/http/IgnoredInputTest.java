@@ -56,6 +56,7 @@ class IgnoredInputTest {
           "readCoordinate?segment",
           "listCoordinates?segment",
           "listBindingRules?authmethod",
+          "listActivity?latest",
           "readToken?expanded",
           "deleteKey?recurse",
           "rollBackKey?recurse",

@@ -165,7 +165,7 @@ class OpenApiTest {
                 StreamClient.NDJSON,
                 "X-Consul-Token: " + RunningApi.MANAGEMENT)) {
           if (stream.head.headers().containsValue("application/x-ndjson")) {
-            stream.next("result");
+            stream.next(target.equals("/v1/activity") ? "activity" : "result");
             assertThat(path.getValue().findValue("text/event-stream")).as(target).isNotNull();
           } else if (Set.of(200, 404).contains(stream.head.status())
               && stream.head.headers().containsKey("x-consul-index")) {

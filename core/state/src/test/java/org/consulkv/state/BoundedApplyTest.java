@@ -63,7 +63,7 @@ class BoundedApplyTest {
     assertThat(driver.store.bytes()).isGreaterThan(300_000);
 
     driver.apply(new CatalogCommand.Deregister("n", "", ""));
-    assertThat(driver.store.bytes()).isLessThan(1000);
+    assertThat(driver.store.bytes()).as("a few rows of the activity log").isLessThan(3000);
   }
 
   @Test

@@ -32,6 +32,10 @@ public final class ActivityStream extends EventStream {
 
   ActivityStream(ApiRequest request, EventFormat format) {
     super(request, format);
+    if (request.query().has(Parameter.INDEX)) {
+      throw ApiRequest.badRequest(
+          "Cannot specify ?index for a stream of the activity log; use ?after");
+    }
     position = request.header(LAST_EVENT_ID);
     if (!position.matches("[0-9]{0,18}")) {
       throw ApiRequest.badRequest(

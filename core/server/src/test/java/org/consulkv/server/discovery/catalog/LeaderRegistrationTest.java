@@ -11,6 +11,7 @@ import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
@@ -43,12 +44,11 @@ class LeaderRegistrationTest {
     var late = new TestServer();
     late.server.writes().propose(new CatalogCommand.Deregister("node1", "", "")).join();
     late.log.lead(false);
-    long index = late.store.snapshot().index();
     late.log.failWith(Reason.STORAGE);
     late.log.lead(true);
     late.log.failWith(null);
     late.time.advance(Duration.ofSeconds(1));
-    assertThat(late.store.snapshot().index()).isEqualTo(index + 1);
+    assertThat(late.store.snapshot().rows(CatalogTables.NODES).count()).isOne();
   }
 
   @Test

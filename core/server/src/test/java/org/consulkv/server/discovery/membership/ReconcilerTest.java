@@ -172,7 +172,9 @@ class ReconcilerTest {
     leader.log.lead(false);
     leader.log.lead(true);
     leader.time.advance(Duration.ofMinutes(10));
-    assertThat(leader.store.snapshot().index()).isEqualTo(index);
+    assertThat(leader.store.snapshot().index())
+        .as("only the election is recorded")
+        .isEqualTo(index + 1);
   }
 
   @Test
