@@ -21,6 +21,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.PidFile;
 import org.consulkv.environment.process.SystemdNotifier;
 import org.consulkv.http.HttpServer;
+import org.consulkv.ports.CloseTimeoutException;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.SystemRandomSource;
@@ -158,6 +159,9 @@ final class AgentProgram {
       }
     } catch (AgentException e) {
       LOG.atError().addKeyValue("error", e.getMessage()).log("Error starting agent");
+      return FAILED;
+    } catch (CloseTimeoutException e) {
+      LOG.atError().addKeyValue("error", e.getMessage()).log("failed to stop the agent");
       return FAILED;
     }
   }

@@ -505,9 +505,12 @@ public final class RunningAgent implements Agent {
     extensions.reversed().forEach(Extension::close);
     local.close();
     metrics.close();
-    node.close();
-    cluster.close();
-    dependencies.identity().close();
-    leavePlan.forEach(Runnable::run);
+    try {
+      node.close();
+    } finally {
+      cluster.close();
+      dependencies.identity().close();
+      leavePlan.forEach(Runnable::run);
+    }
   }
 }

@@ -90,6 +90,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
       Consumer<? super Throwable> fatal,
       RaftRpc rpc,
       DiskSpaceGuard disk) {
+    Consumer<Throwable> failed =
+        broken -> {
+          stopApplying();
+          fatal.accept(broken);
+        };
     this.disk = disk;
     this.rpc = rpc;
     this.leadership = new LeadershipNotifier(leadershipThread);
@@ -98,19 +103,13 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
             config.limits(),
             new Batcher.Linger(this::isReplicating, new SystemClock(), this::afterLinger),
             this::append);
-    this.replica =
-        new Replica<>(
-            machine,
-            broken -> {
-              stopApplying();
-              fatal.accept(broken);
-            });
+    this.replica = new Replica<>(machine, failed);
     this.startup = new StartupTracker(replica);
     leadership.add(_ -> startup.confirm()); // the first change is always a gain
     this.catchUp =
         new PeriodicTask("catch_up", timers, Backoff.fixed(CATCH_UP_PAUSE), _ -> tryToCatchUp());
     this.supervisor =
-        new RatisSupervisor<>(config, replica, disk, leadership, rpc, startup, timers);
+        new RatisSupervisor<>(config, replica, disk, leadership, rpc, startup, timers, failed);
     this.membership = new RatisMembership<>(supervisor::node, batcher);
     this.readIndex =
         new ReadIndex(
@@ -147,8 +146,8 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   /// directory, restores the state machine, and joins the Raft group: see [#opened]. Until then,
   /// the log behaves as one without a leader.
   ///
-  /// @param fatal notified if applying a command failed; the log is closed by then and the node
-  ///   must stop
+  /// @param fatal notified if applying a command failed, or Ratis hangs; the log is closed by then
+  ///   and the node must stop
   /// @param addresses current addresses of the other servers
   /// @param methods served on the server port; the log adds its own, whose names start with `raft.`
   /// @param peerFilter decides which servers belong to the same cluster
@@ -377,11 +376,14 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     health.close();
     crashes.close();
     earlyElection.close();
-    supervisor.close();
-    rpc.close();
-    leadershipThread.shutdown();
-    lingerThread.shutdown();
-    timers.close();
+    try {
+      supervisor.close();
+    } finally {
+      rpc.close();
+      leadershipThread.shutdown();
+      lingerThread.shutdown();
+      timers.close();
+    }
   }
 
   private void stop(String reason) {

@@ -87,6 +87,8 @@ public interface ReplicatedLog<R> extends AutoCloseable {
   CompletableFuture<Void> compact();
 
   /// Stops this server's log. The outcome of commands in flight is unknown.
+  ///
+  /// @throws CloseTimeoutException if it hangs
   @Override
   void close();
 

@@ -175,6 +175,9 @@ public final class EmbeddedAgent implements AutoCloseable {
 
   /// Stops the agent without leaving its cluster, and releases its ports and its data directory.
   /// Repeated calls have no effect.
+  ///
+  /// @throws IllegalStateException if the Raft log does not close within 20 s; its directory then
+  ///   stays in use
   @Override
   public synchronized void close() {
     Runnable stop = stopActions.poll();

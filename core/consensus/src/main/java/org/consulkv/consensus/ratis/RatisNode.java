@@ -375,11 +375,7 @@ public final class RatisNode<R> implements EarlyElection.Voter {
       machine.logWriter().ifPresent(writer -> idle.endAfter(division.getRaftLog(), writer));
       server.close();
     }
-  }
-
-  /// Whether Ratis has closed this server and will apply no further entry.
-  public boolean isClosed() {
-    return machine.isClosed();
+    machine.awaitClosed(); // if Ratis has begun to close itself, it has returned at once
   }
 
   /// Committed entries are still applied while the server closes, so their batches wait for the

@@ -129,9 +129,9 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     return snapshotReceiver.metadata();
   }
 
-  /// Whether no further entry is applied: all committed ones are, or applying failed.
-  boolean isClosed() {
-    return closed.isDone();
+  /// Waits until no further entry is applied: all committed ones are, or applying failed.
+  void awaitClosed() {
+    closed.join();
   }
 
   /// Must precede every call that closes the server. It may be repeated.

@@ -2,16 +2,19 @@ package org.consulkv.consensus.supervisor;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.consulkv.consensus.config.RatisLogConfig;
 import org.consulkv.consensus.ratis.RaftRpc;
 import org.consulkv.consensus.ratis.RatisNode;
 import org.consulkv.consensus.ratis.RatisStateMachine;
 import org.consulkv.consensus.replica.Replica;
 import org.consulkv.consensus.storage.LogDirectory;
+import org.consulkv.ports.CloseTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,19 +29,30 @@ public final class RatisLauncher<R> {
 
   private static final long REPLAY_SECONDS = 60;
 
+  /// Less than the time after which Kubernetes kills a pod, so that the stacks get into the log.
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
+
   private final RatisLogConfig config;
   private final LogLoader loader;
   private final Replica<R> replica;
 
   private final LogDirectory directory;
   private final RaftRpc rpc;
+  private final CloseWatchdog watchdog;
 
+  /// @param waitsForDisk whether a hung disk explains that closing takes long, and is worth waiting
+  ///   for
   RatisLauncher(
       RatisLogConfig config,
       Replica<R> replica,
       LogDirectory directory,
       LogLoader loader,
-      RaftRpc rpc) {
+      RaftRpc rpc,
+      BooleanSupplier waitsForDisk) {
+    watchdog =
+        new CloseWatchdog(
+            CLOSE_TIMEOUT,
+            () -> waitsForDisk.getAsBoolean() ? System.nanoTime() : replica.applied().getIndex());
     this.loader = loader;
 
     this.config = config;
@@ -115,8 +129,14 @@ public final class RatisLauncher<R> {
     return started;
   }
 
-  /// Closes a server; logs failures.
+  /// Closes a server, and logs errors of its files.
+  ///
+  /// @throws CloseTimeoutException if it hangs
   void close(RatisNode<R> node) {
+    watchdog.run(() -> closeNow(node));
+  }
+
+  private void closeNow(RatisNode<R> node) {
     try {
       node.close();
     } catch (IOException | RuntimeException e) {

@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.consensus.batch.Batch;
 import org.consulkv.consensus.config.RatisLogConfig;
@@ -28,6 +29,7 @@ import org.consulkv.consensus.storage.LogDirectory;
 import org.consulkv.consensus.storage.LogProgress;
 import org.consulkv.consensus.storage.SyncProbe;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.CloseTimeoutException;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
@@ -87,6 +89,7 @@ public final class RatisSupervisor<R> {
   private final LogDirectory directory;
   private final DiskSpaceGuard disk;
   private final RaftRpc rpc;
+  private final Consumer<Throwable> fatal;
   private final SyncProbe probe;
   private final LogLoader loader;
   private final PeerRepair repair;
@@ -120,6 +123,7 @@ public final class RatisSupervisor<R> {
   /// @param refusal error of all writes
   private record Outage(LogStatus lastStatus, boolean soleVoter, LogException refusal) {}
 
+  /// @param fatal is notified if a server that has to be replaced does not close
   public RatisSupervisor(
       RatisLogConfig config,
       Replica<R> replica,
@@ -127,7 +131,9 @@ public final class RatisSupervisor<R> {
       LeadershipNotifier leadership,
       RaftRpc rpc,
       StartupTracker startup,
-      Timers timers) {
+      Timers timers,
+      Consumer<Throwable> fatal) {
+    this.fatal = fatal;
     this.config = config;
     this.replica = replica;
     this.leadership = leadership;
@@ -145,7 +151,9 @@ public final class RatisSupervisor<R> {
             this::purge,
             config.observer());
     loader = new LogLoader(directory, snapshots, replica, rpc.eligibility(), startup);
-    launcher = new RatisLauncher<>(config, replica, directory, loader, rpc);
+    launcher =
+        new RatisLauncher<>(
+            config, replica, directory, loader, rpc, () -> !closed && probe.isRunning());
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
     replica.onErasure(scrubber::discardSetAside);
@@ -390,12 +398,14 @@ public final class RatisSupervisor<R> {
     if (!alone) {
       leadership.update(false);
     }
-    launcher.close(failed);
-    if (!failed.isClosed()) { // Ratis is still closing it
-      retry(() -> replace(failed));
+    try {
+      launcher.close(failed);
+    } catch (CloseTimeoutException stuck) {
+      fatal.accept(stuck);
       return;
+    } finally {
+      retired = null;
     }
-    retired = null;
     // Outcomes of entries that are not applied here were not reported, and no other voter counted
     // entries that are not flushed here.
     long last = alone ? replica.applied().getIndex() : failed.flushIndex();
@@ -416,6 +426,8 @@ public final class RatisSupervisor<R> {
     }
     try {
       reopen();
+    } catch (CloseTimeoutException stuck) {
+      fatal.accept(stuck);
     } catch (IOException | RuntimeException notYet) {
       notReopened(notYet);
     } catch (OutOfMemoryError e) { // of threads or direct buffers, which may be free later

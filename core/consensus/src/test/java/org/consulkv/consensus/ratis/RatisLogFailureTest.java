@@ -63,7 +63,6 @@ class RatisLogFailureTest {
 
         node.logFailed();
         node.close();
-        assertThat(node.isClosed()).isTrue();
         node.resolveOutcome(new LogException(UNDONE, "undone"));
 
         assertThat(stateMachine.commands()).containsExactly("a", "b");
