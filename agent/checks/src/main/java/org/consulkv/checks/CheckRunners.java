@@ -75,7 +75,7 @@ public final class CheckRunners implements AutoCloseable {
     this.randomSource = randomSource;
     this.aliases = aliases;
     this.probers = probers;
-    reporter = new ResultReporter(listener, settings.discardOutput());
+    reporter = new ResultReporter(listener, settings.discardOutput(), clock, timers);
   }
 
   /// Creates further runners, which never connect to the `RefusedAddresses`, whatever a name
@@ -161,6 +161,14 @@ public final class CheckRunners implements AutoCloseable {
       return true;
     }
     return false;
+  }
+
+  /// Gives a TTL check that was just started the output that it had before a restart or a repeated
+  /// registration, so that an expiry does not erase it. Does nothing for other checks.
+  public void resumeOutput(String checkId, String output) {
+    if (running.get(FoldedName.of(checkId)) instanceof Started(_, _, TtlCheck check)) {
+      check.resume(output);
+    }
   }
 
   /// Changes `discard_check_output`.

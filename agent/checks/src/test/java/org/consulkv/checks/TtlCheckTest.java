@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.AliasSource;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -59,6 +60,16 @@ class TtlCheckTest {
         .containsExactly(
             report(
                 CheckStatus.CRITICAL, "TTL expired (last output before timeout follows): at work"));
+  }
+
+  @Test
+  void anExpiryKeepsTheLossOfPresenceAsItsReason() {
+    runners.heartbeat("job", CheckStatus.PASSING, "at work");
+    runners.heartbeat("job", CheckStatus.CRITICAL, PresenceOutput.LOST);
+    time.advance(ofSeconds(30));
+    assertThat(reported.all())
+        .last()
+        .isEqualTo(report(CheckStatus.CRITICAL, "TTL expired (" + PresenceOutput.LOST + ")"));
   }
 
   @SeededTest

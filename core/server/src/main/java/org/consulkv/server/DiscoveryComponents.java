@@ -4,6 +4,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.discovery.agentless.AgentlessLog;
 import org.consulkv.server.discovery.agentless.CriticalInstanceReaper;
 import org.consulkv.server.discovery.agentless.VirtualNode;
 import org.consulkv.server.discovery.conflict.CatalogReplacements;
@@ -18,6 +19,7 @@ import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.store.Store;
+import org.slf4j.LoggerFactory;
 
 /// Creates the objects of `server.discovery`, and provides those that operations need.
 ///
@@ -28,6 +30,7 @@ final class DiscoveryComponents {
   final AbsentMembers members;
   final Reconciler reconciler;
   final CriticalInstanceReaper instanceReaper;
+  final AgentlessLog agentlessLog;
   final VirtualNode virtualNode;
 
   DiscoveryComponents(
@@ -65,6 +68,9 @@ final class DiscoveryComponents {
 
     instanceReaper =
         new CriticalInstanceReaper(engine.writes, removals, store::snapshot, clock, timers);
+    agentlessLog =
+        new AgentlessLog(
+            store::snapshot, clock, timers, LoggerFactory.getLogger(AgentlessLog.class));
     virtualNode = new VirtualNode(config.datacenter(), engine.writes, store::snapshot);
     Capabilities capabilities = engine.capabilities;
     capabilities

@@ -112,6 +112,7 @@ public final class Server implements AutoCloseable {
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
         .add("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)
         .add("agentless_reaper", discovery.instanceReaper::start, discovery.instanceReaper::stop)
+        .add("agentless_log", discovery.agentlessLog::start, discovery.agentlessLog::stop)
         .add("ttl_monitor", checks.ttls::start, checks.ttls::stop)
         .add("server_probes", checks.probes::start, checks.probes::stop)
         .add("reconciler", discovery.reconciler::start, discovery.reconciler::stop)

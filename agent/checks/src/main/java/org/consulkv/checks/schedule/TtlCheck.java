@@ -9,6 +9,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +80,20 @@ public final class TtlCheck implements RunningCheck {
         addResult(new CheckResult(status, cut));
         restartTtl();
       } else if (!critical) {
+        lastOutput = output;
         addResult(CheckResult.critical(output));
       }
     }
     reportStatus();
+  }
+
+  /// Sets the output that an expiry quotes, unless there has been a heartbeat.
+  public void resume(String output) {
+    synchronized (lock) {
+      if (period <= 1 && lastOutput.isEmpty()) {
+        lastOutput = output;
+      }
+    }
   }
 
   private void expire(long expired) {
@@ -90,11 +101,7 @@ public final class TtlCheck implements RunningCheck {
       if (expired != period) {
         return; // a heartbeat was first
       }
-      String output =
-          lastOutput.isEmpty()
-              ? "TTL expired"
-              : "TTL expired (last output before timeout follows): " + lastOutput;
-      addResult(CheckResult.critical(output));
+      addResult(CheckResult.critical(ExpiredOutput.after(lastOutput)));
     }
     reportStatus();
   }

@@ -57,6 +57,7 @@ public final class Registrations {
   private final CheckRunners runners;
   private final CheckSettings settings;
   private final RegistrationBudget budget;
+  private final RegistrationLog log;
   private final @Nullable RegistrationFiles files;
   private final @Nullable HeartbeatStore heartbeats;
 
@@ -83,6 +84,7 @@ public final class Registrations {
     this.runners = runners;
     this.settings = settings;
     replacements = Replacements.ofAgent(clock);
+    log = new RegistrationLog(clock, timers);
     budget =
         new RegistrationBudget(
             state, new Account(HeapShare.REGISTRATIONS::bytes), settings.outputMaxSize());
@@ -200,6 +202,9 @@ public final class Registrations {
     Optional<Replacement> replacement =
         origin == Origin.REMOTE ? replacementBy(registered) : Optional.empty();
     state.put(service, checks, replacesChecks || dropsChecks).forEach(this::stop);
+    if (before.filter(old -> old.service().equals(service.service())).isEmpty()) {
+      log.registered(registered);
+    }
     toRun.forEach(this::run);
     replacement.ifPresent(replacements::add);
   }
@@ -283,6 +288,9 @@ public final class Registrations {
       }
     }
     boolean isNew = isNew(check);
+    if (state.check(check.id()).isEmpty()) {
+      log.registeredCheck(check.id());
+    }
     state.put(check);
     if (isNew) {
       run(check);
@@ -333,7 +341,9 @@ public final class Registrations {
   private void run(LocalCheck check) {
     if (check.definition() != null) {
       onCheckRemoved.accept(check.id()); // it may replace one
+      String output = state.check(check.id()).map(it -> it.check().output()).orElse("");
       runners.start(check.definition());
+      runners.resumeOutput(check.id(), output);
     }
   }
 
@@ -362,7 +372,7 @@ public final class Registrations {
       return;
     }
     checks.get().forEach(this::stop);
-    LOG.atDebug().addKeyValue("service", id).log("removed service");
+    log.deregisteredService(id);
     state
         .service(Sidecar.idFor(id))
         .filter(LocalService::isSidecar)
@@ -378,7 +388,7 @@ public final class Registrations {
   public synchronized void deregisterCheck(String id, String token) {
     if (state.removeCheck(id, token)) {
       stop(id);
-      LOG.atDebug().addKeyValue("check", id).log("removed check");
+      log.deregisteredCheck(id);
     }
   }
 
@@ -427,7 +437,7 @@ public final class Registrations {
         files.save(check);
       }
       state.put(check);
-      LOG.atInfo().addKeyValue("check", check.id()).log("entered maintenance mode");
+      log.registeredCheck(check.id());
     }
   }
 

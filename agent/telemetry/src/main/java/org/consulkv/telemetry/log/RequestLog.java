@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.limits.rate.TokenBucket;
+import org.consulkv.limits.rate.LogThrottle;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.ports.Timers;
@@ -20,12 +20,11 @@ import org.slf4j.spi.LoggingEventBuilder;
 /// requests are slow, so warnings have a rate limit. A suppressed one is logged like any other
 /// request, and a later line reports their number.
 ///
-/// Threading: thread-safe; the rate limit is guarded by this object's lock, which only slow
-/// requests take.
+/// Threading: thread-safe; only slow requests take the lock of the rate limit.
 public final class RequestLog {
   static final int BURST = 10;
 
-  /// The time between two warnings after a burst, and between two reports of suppressed ones.
+  /// The time between two warnings after a burst.
   static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /// Agents write by themselves while a cluster forms, when classes are loaded and servers join.
@@ -40,17 +39,23 @@ public final class RequestLog {
 
   private final Supplier<Duration> threshold;
   private final Runnable countSlow;
-  private final Timers timers;
-  private final TokenBucket warnings =
-      new TokenBucket(1.0 / INTERVAL.toSeconds(), BURST, RequestTrace.nowNanos());
-  private long suppressed;
+  private final LogThrottle warnings;
   private volatile boolean isWarm;
 
   /// @param threshold returns the current one; zero if no request counts as slow
   public RequestLog(Supplier<Duration> threshold, Runnable countSlow, Timers timers) {
     this.threshold = threshold;
     this.countSlow = countSlow;
-    this.timers = timers;
+    warnings =
+        new LogThrottle(
+            BURST,
+            INTERVAL,
+            RequestTrace::nowNanos,
+            timers,
+            count ->
+                LOG.atWarn()
+                    .addKeyValue("suppressed", count)
+                    .log("too many slow requests to log each"));
     timers.after(WARM_UP, () -> isWarm = true);
   }
 
@@ -109,17 +114,8 @@ public final class RequestLog {
     return String.format(Locale.ROOT, "%.1fms", nanos / 1e6);
   }
 
-  private synchronized boolean countAndMayWarn() {
+  private boolean countAndMayWarn() {
     countSlow.run();
-    boolean mayWarn = warnings.tryTake(RequestTrace.nowNanos());
-    if (!mayWarn && suppressed++ == 0) {
-      timers.after(INTERVAL, this::reportSuppressed);
-    }
-    return mayWarn;
-  }
-
-  private synchronized void reportSuppressed() {
-    LOG.atWarn().addKeyValue("suppressed", suppressed).log("too many slow requests to log each");
-    suppressed = 0;
+    return warnings.tryAcquire();
   }
 }

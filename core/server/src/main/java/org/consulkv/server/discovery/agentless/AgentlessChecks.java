@@ -15,14 +15,11 @@ import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The checks of agentless instances, for the leader's timers and probes.
 public final class AgentlessChecks implements CheckSource {
   public static final AgentlessChecks SOURCE = new AgentlessChecks();
 
-  private static final Logger LOG = LoggerFactory.getLogger(AgentlessChecks.class);
   private static final LeaderCheck.Reporter REPORTER = AgentlessCommand.Report::new;
 
   private AgentlessChecks() {}
@@ -103,10 +100,7 @@ public final class AgentlessChecks implements CheckSource {
 
     @Override
     public void expired(ServerObserver observer) {
-      LOG.atWarn()
-          .addKeyValue("check", row.id())
-          .addKeyValue("service", row.definition().serviceId())
-          .log("the TTL of an agentless check has expired");
+      // AgentlessLog reports it, like every other change of the status.
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Context;
@@ -24,6 +25,7 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock. Results are proposed under it, so that the log has a
 /// heartbeat and an expiry in the order in which they were decided.
 final class HeartbeatTimers {
-  private static final String EXPIRED = "TTL expired";
+
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
   /// The longest time between two visits, and so for which a removed check keeps its memory.
@@ -228,16 +230,23 @@ final class HeartbeatTimers {
   private CompletableFuture<?> reportExpired(LeaderCheck.Reporter reporter, List<Deadline> batch) {
     List<LeaderCheck> checks = batch.stream().map(it -> it.check).toList();
     CompletableFuture<Outcome> report =
-        writes.proposeAsLeader(
-            reporter.report(
-                checks.stream()
-                    .map(it -> new CheckResult(it.id(), Check.CRITICAL, EXPIRED))
-                    .toList()));
+        writes.proposeAsLeader(reporter.report(batch.stream().map(this::expiry).toList()));
     for (Deadline deadline : batch) {
       deadline.proposed = null;
       deadline.lastReport = report;
     }
     return report.thenRun(() -> checks.forEach(check -> check.expired(observer)));
+  }
+
+  /// The last output is shortened, because one command has the expiries of a whole round.
+  private CheckResult expiry(Deadline deadline) {
+    String last =
+        Optional.ofNullable(deadline.proposed)
+            .or(() -> deadline.check.storedResult(state.get()))
+            .map(CheckResult::output)
+            .orElse("");
+    return new CheckResult(
+        deadline.id, Check.CRITICAL, ExpiredOutput.after(StatusHistory.shortened(last)));
   }
 
   /// The time until the next visit; zero if it is due, and empty if there is none.

@@ -67,6 +67,20 @@ class AgentlessChecksTest {
   }
 
   @Test
+  void anExpiryKeepsTheLastOutputOrTheLossOfPresence() {
+    web.start("a", ZERO);
+    web.start("b", ZERO);
+    web.send("a", Beat.of(PASSING, "at work"));
+    web.send("b", Beat.loss("", ZERO));
+    node.time.advance(ofMinutes(3));
+    assertThat(web.state().all(CatalogTables.CHECK_STATUS, CRITICAL, WatchSet.NONE).toList())
+        .map(check -> check.output())
+        .containsExactly(
+            "TTL expired (last output before timeout follows): at work",
+            "TTL expired (Presence lost: the client closed its connection)");
+  }
+
+  @Test
   void aNewLeaderGrantsAFullTtlToMoreChecksThanOneRoundReads() {
     for (int i = 0; i < 450; i++) {
       web.start("0" + i, ZERO);
