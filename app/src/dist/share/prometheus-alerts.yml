@@ -172,3 +172,92 @@ groups:
         annotations:
           summary: The service CA certificate expires within 30 days.
           guide: docs/guides/monitoring.md#consulserviceauthorityexpiring
+
+      # The rules for services, nodes and keys use the server with the latest data among those that report them. So they
+      # continue without a leader, and ignore a server that is cut off. The servers themselves have the rules above.
+      - alert: ConsulServiceDown
+        expr: |
+          max by (job, service) (
+            (
+              consul_health_service_instances{status="critical", service!="consul"}
+              unless ignoring (status) consul_health_service_instances{status=~"passing|warning"} > 0
+            )
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+          ) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: A service has no healthy instance.
+          guide: docs/guides/monitoring.md#consulservicedown
+
+      - alert: ConsulInstanceCritical
+        expr: |
+          max by (job, service) (
+            consul_health_service_instances{status="critical", service!="consul"}
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+          ) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: A service has had critical instances for 15 minutes.
+          guide: docs/guides/monitoring.md#consulinstancecritical
+
+      - alert: ConsulNodeCritical
+        expr: |
+          max by (job) (
+            consul_health_nodes{status="critical"}
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+          ) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Nodes have been critical for 15 minutes.
+          guide: docs/guides/monitoring.md#consulnodecritical
+
+      - alert: ConsulKeyCritical
+        expr: |
+          max by (job) (
+            consul_health_keys{status="critical"}
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+          ) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Health-checked keys have been critical for 5 minutes.
+          guide: docs/guides/monitoring.md#consulkeycritical
+
+      - alert: ConsulCheckFlapping
+        expr: |
+          max by (job, service, kind) (
+            (consul_health_service_flapping or consul_health_flapping{kind!="instance"})
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+          ) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A health check keeps changing its status.
+          guide: docs/guides/monitoring.md#consulcheckflapping
+
+      - alert: ConsulFailingServicesOmitted
+        expr: |
+          max by (job, state) (
+            consul_health_omitted_services{state!="ok"}
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+          ) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: More services are failing than the metrics can name.
+          guide: docs/guides/monitoring.md#consulfailingservicesomitted

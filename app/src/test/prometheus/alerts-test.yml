@@ -376,3 +376,184 @@ tests:
             exp_annotations:
               summary: An absent server may have the only intact copy of acknowledged writes.
               guide: docs/guides/monitoring.md#consulwaitsforserver
+
+  - name: one service is down, one has a critical instance, and the others start or are in maintenance
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 9x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="web",status="passing"}'
+        values: 2 0x29
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="web",status="warning"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="web",status="critical"}'
+        values: 0 2x29
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="api",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="api",status="warning"}'
+        values: 1x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="api",status="critical"}'
+        values: 1x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="new",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="new",status="starting"}'
+        values: 1x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="new",status="critical"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="old",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="old",status="maintenance"}'
+        values: 1x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="old",status="critical"}'
+        values: 0x30
+    alert_rule_test:
+      - { alertname: ConsulServiceDown, eval_time: 2m, exp_alerts: [] }
+      - alertname: ConsulServiceDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv, service: web }
+            exp_annotations:
+              summary: A service has no healthy instance.
+              guide: docs/guides/monitoring.md#consulservicedown
+      - { alertname: ConsulInstanceCritical, eval_time: 14m, exp_alerts: [] }
+      - alertname: ConsulInstanceCritical
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, service: api }
+            exp_annotations:
+              summary: A service has had critical instances for 15 minutes.
+              guide: docs/guides/monitoring.md#consulinstancecritical
+          - exp_labels: { severity: warning, job: consul-kv, service: web }
+            exp_annotations:
+              summary: A service has had critical instances for 15 minutes.
+              guide: docs/guides/monitoring.md#consulinstancecritical
+
+  - name: a server that is cut off has old data, and one with a later index has no valid data
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 5x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="web",status="passing"}'
+        values: 1x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="web",status="critical"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="gone",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="a",service="gone",status="critical"}'
+        values: 1x30
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="b"}'
+        values: 9x30
+      - series: 'consul_health_keys{job="consul-kv",instance="b",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="b",service="web",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_instances{job="consul-kv",instance="b",service="web",status="critical"}'
+        values: 1x30
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="c"}'
+        values: 10x30
+    alert_rule_test:
+      - alertname: ConsulServiceDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv, service: web }
+            exp_annotations:
+              summary: A service has no healthy instance.
+              guide: docs/guides/monitoring.md#consulservicedown
+
+  - name: the loss of the server with the latest data does not restart the timer
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 9x9 stale
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="passing"}'
+        values: 0x9 stale
+      - series: 'consul_health_nodes{job="consul-kv",instance="a",status="critical"}'
+        values: 1x9 stale
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="b"}'
+        values: 8x30
+      - series: 'consul_health_keys{job="consul-kv",instance="b",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_nodes{job="consul-kv",instance="b",status="critical"}'
+        values: 1x30
+    alert_rule_test:
+      - { alertname: ConsulNodeCritical, eval_time: 14m, exp_alerts: [] }
+      - alertname: ConsulNodeCritical
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: Nodes have been critical for 15 minutes.
+              guide: docs/guides/monitoring.md#consulnodecritical
+
+  - name: a key is critical for a moment, and then lastingly
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 9x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="critical"}'
+        values: 1x2 0 1x20
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="starting"}'
+        values: 1x30
+    alert_rule_test:
+      - { alertname: ConsulKeyCritical, eval_time: 8m, exp_alerts: [] }
+      - alertname: ConsulKeyCritical
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: Health-checked keys have been critical for 5 minutes.
+              guide: docs/guides/monitoring.md#consulkeycritical
+
+  - name: checks of a service and of a key flap, and become steady
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 9x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_service_flapping{job="consul-kv",instance="a",service="web"}'
+        values: 1x9 0x9
+      - series: 'consul_health_flapping{job="consul-kv",instance="a",kind="instance"}'
+        values: 1x9 0x9
+      - series: 'consul_health_flapping{job="consul-kv",instance="a",kind="key"}'
+        values: 1x9 0x9
+    alert_rule_test:
+      - alertname: ConsulCheckFlapping
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, service: web }
+            exp_annotations:
+              summary: A health check keeps changing its status.
+              guide: docs/guides/monitoring.md#consulcheckflapping
+          - exp_labels: { severity: warning, job: consul-kv, kind: key }
+            exp_annotations:
+              summary: A health check keeps changing its status.
+              guide: docs/guides/monitoring.md#consulcheckflapping
+      - { alertname: ConsulCheckFlapping, eval_time: 10m, exp_alerts: [] }
+
+  - name: healthy services are omitted, and later also some that are down
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 9x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="passing"}'
+        values: 0x30
+      - series: 'consul_health_omitted_services{job="consul-kv",instance="a",state="ok"}'
+        values: 900x30
+      - series: 'consul_health_omitted_services{job="consul-kv",instance="a",state="down"}'
+        values: 0x9 7x9
+    alert_rule_test:
+      - { alertname: ConsulFailingServicesOmitted, eval_time: 9m, exp_alerts: [] }
+      - alertname: ConsulFailingServicesOmitted
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv, state: down }
+            exp_annotations:
+              summary: More services are failing than the metrics can name.
+              guide: docs/guides/monitoring.md#consulfailingservicesomitted

@@ -86,6 +86,7 @@ class PrometheusTest {
     TestAgent client =
         start("c1", TestCluster.CLIENT + " limits { rpc_rate = 2 rpc_max_burst = 1 }");
     startPrometheus(server);
+    breakAServiceAndAKey(server);
 
     // A query with a fallback returns data even if a name is wrong, so the names are queried too.
     Set<String> queries = new TreeSet<>(dashboardQueries());
@@ -106,7 +107,17 @@ class PrometheusTest {
         Collection::isEmpty);
     assertThat(dashboardVariables()).containsExactly(List.of("consul-kv"), servers());
 
+    awaitAlerts(
+        "ConsulServiceDown",
+        "ConsulInstanceCritical",
+        "ConsulNodeCritical",
+        "ConsulKeyCritical",
+        "ConsulCheckFlapping");
+    assertThat(labels("service", "ALERTS{alertname='ConsulServiceDown'}")).containsExactly("db");
+    server.put("/v1/catalog/deregister?token=root", "{\"Node\":\"broken\"}");
+    assertThat(server.answer("DELETE", "/v1/kv/checked?token=root", "")).isEqualTo("200 true");
     await("no alert", this::alerts, List::isEmpty);
+    assertThat(labels("service", "consul_health_service_instances")).doesNotContain("db");
     assertThat(get("rules").findValuesAsText("health")).isNotEmpty().containsOnly("ok");
 
     cluster.stop(cluster.follower());
@@ -194,6 +205,21 @@ class PrometheusTest {
 
   private String documented(String pattern) {
     return find(pattern, guide).getFirst();
+  }
+
+  /// Their checks end as critical, after enough changes to count as flapping.
+  private static void breakAServiceAndAKey(TestAgent server) {
+    for (int i = 0; i < 7; i++) {
+      String registration =
+          """
+          {"Node": "broken", "Address": "10.0.0.8", "Service": {"Service": "db"}, "Checks": [
+            {"CheckID": "disk", "Name": "disk", "Status": "critical", "Output": "full"},
+            {"CheckID": "db", "Name": "db", "ServiceID": "db", "Status": "%s", "Output": "refused"}]}
+          """
+              .formatted(i % 2 == 0 ? "critical" : "passing");
+      assertThat(server.put("/v1/catalog/register?token=root", registration)).isEqualTo("200 true");
+    }
+    assertThat(server.put("/v1/kv/checked?token=root&check=broken/db", "1")).isEqualTo("200 true");
   }
 
   /// Causes each kind of event that the dashboard counts.

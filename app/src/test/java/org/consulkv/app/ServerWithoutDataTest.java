@@ -91,7 +91,8 @@ class ServerWithoutDataTest {
 
       assertThat(server.get("/v1/agent/metrics?format=prometheus"))
           .contains("\nconsul_raft_term")
-          .doesNotContain("\nconsul_state_nodes", "\nconsul_state_kv_entries");
+          .doesNotContain(
+              "\nconsul_state_nodes", "\nconsul_state_kv_entries", "\nconsul_health_keys");
       for (TestAgent agent : List.of(server, client)) {
         assertThat(agent.get("/v1/kv/?recurse&stale")).isEqualTo(NO_LEADER);
         assertThat(claims(agent)).isEmpty();

@@ -299,7 +299,8 @@ public final class RunningAgent implements Agent {
     expiry.monitor(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry, issued);
     certificates().forEach(it -> expiry.monitor(it.gauge(), it.expiry(), it.renewed()));
     node.server()
-        .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, config()));
+        .ifPresent(server ->
+            ServerHealthGauges.register(metrics, server, cluster, config(), dependencies.clock()));
   }
 
   @Override

@@ -332,7 +332,7 @@ public final class HttpServer implements AutoCloseable {
     new ConflictRoutes(reading, agent.registrations().replacements()).addTo(routes);
 
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
-    new MetricsStreamRoute(agent.metrics()).addTo(routes);
+    new MetricsStreamRoute(agent.metrics(), mayBlock).addTo(routes);
     AclConfig acl = agent.config().acl();
     var policy = new AgentPolicy(config.nodeName(), acl.defaultPolicy(), acl.downPolicy());
     new AclRoutes(reading, policy, agent.config().process().dataDir()).addTo(routes);

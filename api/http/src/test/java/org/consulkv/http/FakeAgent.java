@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.release.Release;
 import org.consulkv.cache.view.CachePolicy;
@@ -383,7 +383,7 @@ final class FakeAgent implements Agent {
       public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
 
       @Override
-      public void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values) {}
+      public void gauges(Consumer<GaugeValues> source) {}
 
       @Override
       public MetricsHistory history() {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.api.LimitConfig;
 import org.consulkv.server.engine.error.ApiException;
@@ -128,7 +128,7 @@ class RpcRateLimiterTest {
     public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
 
     @Override
-    public void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values) {}
+    public void gauges(Consumer<GaugeValues> source) {}
 
     @Override
     public MetricsHistory history() {

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.Server;
@@ -29,9 +30,9 @@ public final class ServerHealthGauges {
   private ServerHealthGauges() {}
 
   public static void register(
-      Metrics metrics, Server server, ClusterMembership cluster, AgentConfig config) {
+      Metrics metrics, Server server, ClusterMembership cluster, AgentConfig config, Clock clock) {
     String datacenter = config.node().datacenter();
-    StateGauges.register(metrics, server, datacenter);
+    StateGauges.register(metrics, server, datacenter, clock);
     HealthThresholds thresholds = server.config().thresholds();
     metrics.gauge(
         GaugeMetric.HEALTH_BELOW_THRESHOLD,

@@ -16,9 +16,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
@@ -64,8 +65,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   private final AtomicInteger seriesCount = new AtomicInteger();
   private final ConcurrentMap<SeriesName, DoubleSupplier> gauges = new ConcurrentHashMap<>();
-  private final ConcurrentMap<GaugeMetric, Supplier<Map<String, Double>>> gaugeFamilies =
-      new ConcurrentHashMap<>();
+  private final List<Consumer<GaugeValues>> gaugeSources = new CopyOnWriteArrayList<>();
   private Instant started;
   private @Nullable Reading last;
 
@@ -139,27 +139,36 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   @Override
-  public void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values) {
-    gaugeFamilies.put(metric, values);
+  public void gauges(Consumer<GaugeValues> source) {
+    gaugeSources.add(source);
   }
 
   @Override
-  public synchronized MetricsDump dump() {
-    return format(last == null ? read(false) : last);
-  }
-
-  @Override
-  public synchronized Optional<String> prometheus() {
-    if (!config.prometheusRetention().isPositive()) {
-      return Optional.empty();
+  public MetricsDump dump() {
+    Map<SeriesName, Double> values = readSources();
+    synchronized (this) {
+      Reading reading = last == null ? read(false) : last;
+      values.putAll(reading.gauges());
+      return format(new Reading(reading.start(), values, reading.series()));
     }
+  }
+
+  @Override
+  public Optional<String> prometheus() {
+    return config.prometheusRetention().isPositive()
+        ? Optional.of(prometheusText(readSources()))
+        : Optional.empty();
+  }
+
+  private synchronized String prometheusText(Map<SeriesName, Double> values) {
+    values.putAll(readGauges());
     PrometheusText text = new PrometheusText();
-    shownGauges(readGauges()).forEach((name, value) -> text.gauge(shownName(name), name, value));
+    shownGauges(values).forEach((name, value) -> text.gauge(shownName(name), name, value));
     List<Series> active = shown();
     active.removeIf(series -> !series.isActive(clock.nanos(), config.prometheusRetention()));
     active.forEach(series -> text.counterOrSummary(fullName(series.name), series));
     active.forEach(series -> text.histogram(fullName(series.name), series));
-    return Optional.of(text.toString());
+    return text.toString();
   }
 
   @Override
@@ -201,7 +210,9 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private synchronized void export() {
     exportCounters();
     if (exports++ % (INTERVAL.toNanos() / EXPORT_INTERVAL.toNanos()) == 0) {
-      Map<SeriesName, Double> values = shownGauges(readGauges());
+      Map<SeriesName, Double> all = readSources();
+      all.putAll(readGauges());
+      Map<SeriesName, Double> values = shownGauges(all);
       values.forEach(this::exportValue);
       for (Exporter exporter : exporters) {
         exporter.retain(name -> values.containsKey(name) || isExported(name));
@@ -290,8 +301,16 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private Map<SeriesName, Double> readGauges() {
     Map<SeriesName, Double> values = new HashMap<>();
     gauges.forEach((name, gauge) -> values.put(name, gauge.getAsDouble()));
-    gaugeFamilies.forEach((metric, family) ->
-        family.get().forEach((label, value) -> values.put(SeriesName.of(metric, label), value)));
+    return values;
+  }
+
+  /// Needs no lock, so that a slow source does not keep the timer's thread waiting for a reader.
+  private Map<SeriesName, Double> readSources() {
+    Map<SeriesName, Double> values = new HashMap<>();
+    for (Consumer<GaugeValues> source : gaugeSources) {
+      source.accept((metric, value, labels) ->
+          values.merge(SeriesName.of(metric, labels), value, Double::sum));
+    }
     return values;
   }
 
@@ -307,7 +326,9 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private List<SeriesName> shown(Map<SeriesName, ?> meters) {
     return meters.keySet().stream()
         .filter(this::passes)
-        .sorted(Comparator.comparing(name -> name.name() + "," + name.labels()))
+        .map(name -> Map.entry(name.name() + "," + name.labels(), name))
+        .sorted(Map.Entry.comparingByKey())
+        .map(Map.Entry::getValue)
         .toList();
   }
 

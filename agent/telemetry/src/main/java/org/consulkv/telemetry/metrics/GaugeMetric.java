@@ -42,6 +42,39 @@ public enum GaugeMetric implements Metric {
       "services or prefixes",
       "Services and key prefixes whose lookups ignore failing checks. Not in Consul.",
       "kind"),
+  HEALTH_FLAPPING(
+      "health.flapping",
+      "checks",
+      "Flapping checks of one kind: `instance`, `node` or `key`. Not in Consul.",
+      "kind"),
+  HEALTH_INSTANCES(
+      "health.instances",
+      "instances",
+      "Instances of all services with this status. Not in Consul.",
+      "status"),
+  HEALTH_KEYS(
+      "health.keys", "keys", "Health-checked keys with this status. Not in Consul.", "status"),
+  HEALTH_NODES(
+      "health.nodes",
+      "nodes",
+      "Nodes whose own checks give them this status. Not in Consul.",
+      "status"),
+  HEALTH_OMITTED_SERVICES(
+      "health.omitted_services",
+      "services",
+      "Services without series of their own that are `down`, `failing` or `ok`. Not in Consul.",
+      "state"),
+  HEALTH_SERVICE_FLAPPING(
+      "health.service.flapping",
+      "checks",
+      "Flapping checks of a service's instances. Not in Consul.",
+      "service"),
+  HEALTH_SERVICE_INSTANCES(
+      "health.service.instances",
+      "instances",
+      "Instances of a service with this status. Not in Consul.",
+      "service",
+      "status"),
   HOST_CPU_IDLE("host.cpu.idle", "%", "Idle CPU time.", "cpu"),
   HOST_CPU_IOWAIT("host.cpu.iowait", "%", "CPU time spent waiting for I/O.", "cpu"),
   HOST_CPU_SYSTEM("host.cpu.system", "%", "System CPU time.", "cpu"),

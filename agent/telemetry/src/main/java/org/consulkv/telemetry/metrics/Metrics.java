@@ -1,9 +1,8 @@
 package org.consulkv.telemetry.metrics;
 
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
 
 /// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
 /// recording is fast, but looking them up is slow.
@@ -24,10 +23,11 @@ public interface Metrics {
   /// its value is NaN.
   void gauge(GaugeMetric metric, DoubleSupplier value, String... labels);
 
-  /// Registers gauges whose one label has changing values. The caller bounds their number.
+  /// Registers gauges whose labels have changing values. The source bounds their number.
   ///
-  /// @param values by the value of the label; read whenever metrics are read
-  void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values);
+  /// @param source called only when somebody reads or exports the metrics, and not for each
+  ///   interval; by several threads at once
+  void gauges(Consumer<GaugeValues> source);
 
   MetricsDump dump();
 
@@ -36,6 +36,12 @@ public interface Metrics {
 
   /// The metrics in Prometheus' text format, version 0.0.4; empty while the retention time is zero.
   Optional<String> prometheus();
+
+  /// Receives the current values of gauges.
+  interface GaugeValues {
+    /// Values with equal labels are summed.
+    void add(GaugeMetric metric, double value, String... labels);
+  }
 
   /// Counts events.
   ///

@@ -17,9 +17,13 @@ public final class CallerGauges {
   private CallerGauges() {}
 
   public static void register(Metrics metrics, Supplier<List<CallerRates>> rates) {
-    metrics.gauges(GaugeMetric.CALLERS_BUSY, () -> heaviest(rates.get(), CallerRates::busy));
-    metrics.gauges(
-        GaugeMetric.CALLERS_REQUESTS, () -> heaviest(rates.get(), CallerRates::requests));
+    metrics.gauges(out -> {
+      List<CallerRates> all = rates.get();
+      heaviest(all, CallerRates::busy)
+          .forEach((caller, value) -> out.add(GaugeMetric.CALLERS_BUSY, value, caller));
+      heaviest(all, CallerRates::requests)
+          .forEach((caller, value) -> out.add(GaugeMetric.CALLERS_REQUESTS, value, caller));
+    });
   }
 
   /// The greatest values by the label of their caller, and the sum of the rest as `other`.

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.engine.log.ReplicaStatus;
@@ -14,13 +15,14 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.health.HealthCensus;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 
-/// The numbers of keys, nodes, services and configuration entries, under Consul's names. They are
-/// only counted after a change.
+/// The numbers of keys, nodes, services and configuration entries, under Consul's names, and the
+/// [HealthGauges]. They are only counted after a change.
 ///
 /// Threading: for one reader of the metrics at a time.
 public final class StateGauges {
@@ -57,7 +59,7 @@ public final class StateGauges {
     metrics.gauge(metric, () -> replica.hasValidState() ? value.getAsDouble() : Double.NaN, labels);
   }
 
-  public static void register(Metrics metrics, Server server, String datacenter) {
+  public static void register(Metrics metrics, Server server, String datacenter, Clock clock) {
     Supplier<Snapshot> state = server.reads()::uncheckedSnapshot;
     CatalogDigests digests = server.store().digests();
     var gauges = new StateGauges(metrics, server.replica());
@@ -71,6 +73,14 @@ public final class StateGauges {
         () -> usage.get().billableServiceInstances(),
         datacenter);
     gauges.add(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
+    var census = new HealthCensus(digests, HealthGauges.MAX_SERVICES);
+    metrics.gauges(out -> {
+      if (gauges.replica.hasValidState()) {
+        Snapshot now = state.get();
+        long nowMillis = clock.now().toEpochMilli();
+        HealthGauges.report(census.catalog(now, nowMillis), census.keys(now, nowMillis), out);
+      }
+    });
     for (String kind : MESH_KINDS) {
       gauges.add(
           GaugeMetric.STATE_CONNECT_INSTANCES,

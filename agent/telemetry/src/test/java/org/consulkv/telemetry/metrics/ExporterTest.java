@@ -49,7 +49,8 @@ class ExporterTest {
   @Test
   void removesTheGaugeOfALabelThatIsGone() {
     Map<String, Double> callers = new HashMap<>(Map.of("first", 1.0));
-    metrics.gauges(GaugeMetric.CALLERS_BUSY, () -> callers);
+    metrics.gauges(
+        out -> callers.forEach((name, value) -> out.add(GaugeMetric.CALLERS_BUSY, value, name)));
     time.advance(INTERVAL);
     callers.clear();
     callers.put("second", 2.0);

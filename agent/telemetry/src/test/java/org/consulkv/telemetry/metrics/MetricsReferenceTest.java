@@ -41,8 +41,35 @@ class MetricsReferenceTest {
                   + " the rest as `other`."),
           new Topic("Stored data", "state", "Each server reports its own copy."),
           new Topic(
+              "Health of services, nodes and keys",
+              "health",
+"""
+Each server counts its own copy of the data, and only when the metrics are read or exported. A server without valid
+data omits all but `health.below_threshold`. Do not sum over servers.
+
+| `status` | meaning, in the order of precedence |
+| --- | --- |
+| `maintenance` | the instance or its node is in maintenance mode, whatever its checks report |
+| `critical` | a check has failed. For a key, also a named check that is missing, or an own check that is suspended |
+| `starting` | a check has no first result, is in its grace period, or reports `The program is starting` |
+| `warning`, `passing` | the worst status of the checks; `passing` without any |
+
+The checks of a node count for its instances. A sidecar is a service of its own, and a health threshold changes no
+status. Until an upgrade from 2.0 is finalized, starting instances count as critical.
+
+A check is flapping if its last five changes happened within ten minutes, until it has been steady for ten minutes by
+the server's clock. Checks under maintenance do not count. A key's named checks count for their instance or node.
+
+At most 500 services have series, with six each. Services that are `down` come first: they have a critical instance,
+and no passing or warning one. Then come the `failing` ones, with a critical instance or a flapping check, and then
+the rest; each group by name. Names beyond 256 characters lose their middle. The other gauges count all services.
+
+Reading visits the failing checks and the health-checked keys, and of the passing instances only those of
+              services that have changed. The result is reused until health changes.\
+"""),
+          new Topic(
               "Keys, sessions, catalog and queries",
-              "kv|kvs|txn|session|session_ttl|catalog|health|prepared-query",
+              "kv|kvs|txn|session|session_ttl|catalog|prepared-query",
               "After 2,000 series of `catalog.service.*`, further services and tags are counted"
                   + " without labels."),
           new Topic(
@@ -109,7 +136,7 @@ class MetricsReferenceTest {
       | counter | count, sum and rate of the interval | a counter: the total since the start |
       | sample | count, sum, minimum, maximum, mean and deviation of the interval | a summary: `_sum` and `_count` since the start, and the quantiles 0.5, 0.9 and 0.99 of the last 10 to 20 seconds |
       | histogram | | in addition to the summary, a histogram since the start: `_seconds_bucket`, `_seconds_sum` and `_seconds_count` |
-      | gauge | the value at the end of the interval | a gauge: the current value |
+      | gauge | the value at the end of the interval; for callers and for counts by status, the current one | a gauge: the current value |
 
       Unlike quantiles, histograms can be [aggregated across agents](../guides/monitoring.md).
 

@@ -152,23 +152,30 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
     boolean prometheus =
         request.query().first(Parameter.FORMAT_METRICS).equals("prometheus")
             || AcceptedMetricsFormat.isPrometheus(request.header("Accept"));
-    if (!prometheus) {
-      request.json(json -> AgentJson.METRICS.write(json, agent.metrics().dump()));
-      return;
+    // The gauges of health may visit many checks, which an event loop must not wait for.
+    if (prometheus) {
+      request.follow(
+          CompletableFuture.supplyAsync(
+              () -> agent.metrics().prometheus().map(text -> text + PrometheusProcess.text()),
+              mayBlock),
+          text -> sendPrometheus(request, text));
+    } else {
+      request.follow(
+          CompletableFuture.supplyAsync(agent.metrics()::dump, mayBlock),
+          dump -> request.json(json -> AgentJson.METRICS.write(json, dump)));
     }
-    Optional<String> text = agent.metrics().prometheus();
+  }
+
+  private static void sendPrometheus(ApiRequest request, Optional<String> text) {
     if (text.isEmpty()) {
       String off = "Prometheus is not enabled since its retention time is not positive";
       request.send(request.reply(415).plainText(off));
     } else {
-      request.follow(
-          CompletableFuture.supplyAsync(() -> text.get() + PrometheusProcess.text(), mayBlock),
-          all ->
-              request.send(
-                  request
-                      .reply(200)
-                      .header(Response.CONTENT_TYPE, PROMETHEUS)
-                      .body(all.getBytes(UTF_8))));
+      request.send(
+          request
+              .reply(200)
+              .header(Response.CONTENT_TYPE, PROMETHEUS)
+              .body(text.get().getBytes(UTF_8)));
     }
   }
 

@@ -51,6 +51,12 @@ public record StatusHistory(List<StatusChange> changes, long count) {
     return startMillis != 0 && Math.abs(sinceMillis() - startMillis) <= FLAPPING_PERIOD.toMillis();
   }
 
+  /// The time, since 1970, at which a flapping check has been steady for ten minutes if it does not
+  /// change again; 0 if it is not [flapping][#isFlapping].
+  public long flappingUntilMillis() {
+    return isFlapping() ? sinceMillis() + FLAPPING_PERIOD.toMillis() : 0;
+  }
+
   /// Whether this status would be a change.
   public boolean differsFrom(String status) {
     return changes.isEmpty() || !status().equals(shortened(status));
