@@ -135,12 +135,28 @@ final class AgentCommands implements AgentRuntime {
     }
 
     @Override
+    public List<SavedKey> keys(InputStream source, String prefix) throws IOException {
+      var state = new BufferedInputStream(source);
+      var keys = new SavedKeys(prefix);
+      if (isOfConsul(state)) {
+        ConsulImport.scanKeys(state, keys::add);
+      } else {
+        StateImage.scan(Tables.SCHEMA, state, (_, row, _) -> keys.add(row));
+      }
+      return keys.toList();
+    }
+
+    private static boolean isOfConsul(BufferedInputStream state) throws IOException {
+      state.mark(1);
+      int first = state.read();
+      state.reset();
+      return ConsulImport.recognizes(first);
+    }
+
+    @Override
     public void read(InputStream source, Visitor visitor) throws IOException {
       var state = new BufferedInputStream(source);
-      state.mark(1);
-      boolean ofConsul = ConsulImport.recognizes(state.read());
-      state.reset();
-      if (ofConsul) {
+      if (isOfConsul(state)) {
         ConsulImport.scan(state, visitor::record);
         return;
       }

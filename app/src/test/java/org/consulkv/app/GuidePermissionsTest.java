@@ -157,8 +157,7 @@ class GuidePermissionsTest {
   @Test
   void sendsTheHeartbeatsOfAKey() throws IOException, InterruptedException {
     String token = token(GuidePolicies.rules("security.md", "heartbeats for its key"));
-    String creator = token(GuidePolicies.rules("security.md", "creates that key"));
-    assertThat(run(creator, "kv put", "-check-ttl=9m workers/a idle")).startsWith("Success");
+    assertThat(run(token, "kv put", "-check-ttl=9m workers/a idle")).startsWith("Success");
     assertThat(run(token, "kv heartbeat", "-status=warning workers/a")).startsWith("Success");
     Await.until(() -> run(token, "kv health", "workers/").contains("warning"));
     try (Response _ =

@@ -233,6 +233,7 @@ public final class ConfigLoader {
               + " certificate");
     }
     warnings.addAll(WatchConfigBuilder.warnings(values));
+    warnings.addAll(config.definitions().warnings());
     for (String path : PAID_AUTOPILOT_KEYS) {
       if (values.has(path)) {
         warnings.add("The '" + path + "' field is only stored and reported.");

@@ -122,6 +122,21 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void warnsOfChecksWhoseUrlHasNoScheme() {
+    String checks =
+        """
+        service { name = "web" check { http = "localhost:80/up" interval = "1s" } }
+        check { name = "proxy" http = "localhost:81" interval = "1s" }
+        check { name = "good" http = "https://localhost" interval = "1s" }
+        """;
+    assertThat(files.load("x.hcl", checks).warnings())
+        .containsExactly(
+            "An HTTP check of the service \"web\" can never pass: its URL must start with http://"
+                + " or https://",
+            "The check \"proxy\" can never pass: its URL must start with http:// or https://");
+  }
+
+  @Test
   void warnsIfHttpsHasNoCertificate() {
     String warning = "ports.https is set without a certificate";
     String certificate = "cert_file = \"/c.pem\" ";

@@ -94,7 +94,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "kv delete" -> new KvDelete();
       case "kv diff" -> new KvDiff();
       case "kv edit" -> new KvEdit();
-      case "kv export" -> new KvExport();
+      case "kv export" -> new KvExport(agent.stateReader());
       case "kv get" -> new KvGet();
       case "kv health" -> new KvHealth();
       case "kv heartbeat" -> new KvHeartbeat();

@@ -122,6 +122,11 @@ public final class CliRunner {
         }
 
         @Override
+        public List<SavedKey> keys(InputStream state, String prefix) throws IOException {
+          throw new IOException("only the tests of app read the keys of snapshots");
+        }
+
+        @Override
         public ImportReport preview(InputStream state) throws IOException {
           throw new IOException("only the tests of app read snapshots of Consul");
         }

@@ -404,4 +404,36 @@ class KvBindingTest {
             + "{'CheckID':'c','Name':'c','ServiceID':'s','Status':'passing','Output':'NAME'}}";
     assertThat(put("/v1/catalog/register", body.replace("NAME", service)).status()).isEqualTo(200);
   }
+
+  @Test
+  void aTtlCheckNeedsOnlyThePermissionForItsKey() {
+    String token = api.token(KEYS);
+    String json = "{'Check':{'TTL':'1m'}}";
+
+    assertThat(put(token, "/v1/kv/k?check-ttl=1m", "v").status()).isEqualTo(200);
+    assertThat(put(token, "/v1/kv-health/k", json).status()).isEqualTo(200);
+    assertThat(put(token, "/v1/txn", transaction("set", json)).status()).isEqualTo(200);
+    assertThat(put(token, "/v1/kv-heartbeat/k", "").status()).isEqualTo(200);
+    assertThat(api.send(token, "GET", "/v1/kv-health/k", "").text())
+        .contains("passing")
+        .doesNotContain("node1");
+    assertThat(put(api.token(KEYS.replace("write", "read")), "/v1/kv/k?check-ttl=1m", "").status())
+        .isEqualTo(403);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'Check':{'TTL':'1m','TCP':'h:1'}}",
+        "{'Check':{'TTL':'1m','HTTP':'http://h/','Interval':'1s'}}",
+        "{'Check':{'TTL':'1m','Args':['true']}}",
+        "{'Check':{'TTL':'1m','AliasNode':'n2'}}",
+        "{'Check':{'TTL':'1m','ServiceID':'db'}}",
+        "{'Check':{'TTL':'1m'},'ProbeFrom':'servers'}",
+        "{'Check':{'TTL':'1m'},'Checks':[{'Node':'n2','CheckID':'disk'}]}"
+      })
+  void aTtlCheckBringsNoOtherCheckWithIt(String json) {
+    assertThat(put(api.token(KEYS), "/v1/kv-health/k", json).status()).isIn(400, 403);
+    assertThat(bound()).isEmpty();
+  }
 }

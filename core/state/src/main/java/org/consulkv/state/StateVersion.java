@@ -30,6 +30,12 @@ public final class StateVersion {
   /// Applying commands adds rows to the activity log. Since 2.1.0.
   public static final int ACTIVITY = 3;
 
+  /// The history stores the name of a change's token, and the message of any write. Since 2.1.0.
+  public static final int CHANGE_NOTES = 3;
+
+  /// A rollback restarts a key's TTL check whatever the caller may do to nodes. Since 2.1.0.
+  public static final int RESTORED_TTL_CHECKS = 3;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 2;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,7 +30,15 @@ public final class Kv {
   private final Transport transport;
   private final Reads reads;
 
+  /// The reason for the writes; empty for none.
+  private final String message;
+
   Kv(Reads reads) {
+    this(reads, "");
+  }
+
+  private Kv(Reads reads, String message) {
+    this.message = message;
     this.transport = reads.transport();
     this.reads = reads;
   }
@@ -37,7 +46,24 @@ public final class Kv {
   /// Returns a copy whose reads, watches and configuration bindings have this consistency. It does
   /// not affect transactions, and does not block.
   public Kv withConsistency(Consistency consistency) {
-    return new Kv(reads.with(consistency));
+    return new Kv(reads.with(consistency), message);
+  }
+
+  /// Returns a copy whose puts, deletes and transactions store this reason in the [#history]. They
+  /// fail with status 400 and change nothing if it has more than 1,024 bytes, the history is
+  /// disabled, or the upgrade to release 2.1 is not finalized. Consul and servers of release 2.0
+  /// write without it. Does not block.
+  ///
+  /// @param message empty for none
+  public Kv withMessage(String message) {
+    return new Kv(reads, Objects.requireNonNull(message, "message"));
+  }
+
+  /// Adds the message to the target of a write.
+  private String noted(String target) {
+    return message.isEmpty()
+        ? target
+        : target + (target.contains("?") ? "&" : "?") + "message=" + Transport.encode(message);
   }
 
   /// Returns the entry of a key, if it exists.
@@ -109,7 +135,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void put(String key, byte[] value) {
-    transport.put(path(key), value).requireOk();
+    transport.put(noted(path(key)), value).requireOk();
   }
 
   /// Writes a key that is deleted after the TTL. Consul does not support this.
@@ -122,7 +148,7 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, Duration ttl) {
     String target = path(key) + "?ttl=" + Transport.format(Transport.requirePositive("ttl", ttl));
-    transport.requiring("expiring keys").put(target, value.getBytes(UTF_8)).requireOk();
+    transport.requiring("expiring keys").put(noted(target), value.getBytes(UTF_8)).requireOk();
   }
 
   /// Restarts the TTL of a key. Consul does not support this.
@@ -150,7 +176,10 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean compareAndSet(String key, long modifyIndex, String value) {
-    return transport.put(path(key) + "?cas=" + modifyIndex, value.getBytes(UTF_8)).json().isTrue();
+    return transport
+        .put(noted(path(key) + "?cas=" + modifyIndex), value.getBytes(UTF_8))
+        .json()
+        .isTrue();
   }
 
   /// Returns the previous values of keys, which Consul does not support. Does not block.
@@ -167,7 +196,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void delete(String key) {
-    transport.send("DELETE", path(key), Transport.NO_BODY).requireOk();
+    transport.send("DELETE", noted(path(key)), Transport.NO_BODY).requireOk();
   }
 
   /// Deletes all keys that start with the prefix.
@@ -179,7 +208,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public void deletePrefix(String prefix) {
-    transport.send("DELETE", prefixPath(prefix) + "?recurse", Transport.NO_BODY).requireOk();
+    transport.send("DELETE", noted(prefixPath(prefix) + "?recurse"), Transport.NO_BODY).requireOk();
   }
 
   /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
@@ -193,7 +222,7 @@ public final class Kv {
   public void put(String key, String value, KvBinding binding) {
     requireValid(Transport.requireText("the key", key));
     List<KvOperation> operations = List.of(KvOperation.put(key, value).withBinding(binding));
-    agentsFor(operations).put("/v1/txn", Json.write(encode(operations))).requireOk();
+    agentsFor(operations).put(noted("/v1/txn"), Json.write(encode(operations))).requireOk();
   }
 
   /// Replaces the checks of a key; [KvBinding#NONE] removes them. Consul does not support this.
@@ -471,8 +500,8 @@ public final class Kv {
     return operations.stream().map(KvOperation::json).toList();
   }
 
-  private static TxnResult execute(Transport agents, Object request, boolean conditional) {
-    Transport.Response response = agents.put("/v1/txn", Json.write(request));
+  private TxnResult execute(Transport agents, Object request, boolean conditional) {
+    Transport.Response response = agents.put(noted("/v1/txn"), Json.write(request));
     boolean rolledBack = response.status() == 409;
     Json json = rolledBack ? Json.parse(response.raw().body()) : response.json();
     return new TxnResult(

@@ -3,7 +3,9 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Reads the history of keys. The servers need `kv_history`, which `-dev` enables. A call fails
 /// with status 400 without it, and with 410 if the history does not reach back far enough.
@@ -26,7 +28,7 @@ public final class KvHistory {
   /// One change of a key.
   ///
   /// @param accessorId of the token that made the change; empty if there was none
-  /// @param message the message of the sync that made the change; otherwise empty
+  /// @param message the reason that the writer gave, as with [Kv#withMessage]; otherwise empty
   /// @param created whether the key did not exist before
   /// @param entry the result; empty if the key was deleted
   /// @param key the whole key
@@ -51,8 +53,33 @@ public final class KvHistory {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public List<Change> changes(String prefix, int limit) {
+    return readChanges(prefix, limit).list(KvHistory::change);
+  }
+
+  /// Returns the names of the tokens that made the same [#changes], by [Change#index]. A name is
+  /// stored with its change, so it outlives the token. The map is empty without `acl:read`, and
+  /// lacks changes without a token or from before release 2.1.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
+  /// [Consistency#STALE].
+  ///
+  /// @throws ConsulException if the read fails or is denied, and with the kind `UNSUPPORTED` on
+  ///   Consul
+  /// @throws IllegalArgumentException if the prefix is invalid
+  /// @throws IllegalStateException if the client is closed
+  public Map<Long, String> authors(String prefix, int limit) {
+    return readChanges(prefix, limit)
+        .list(json -> Map.entry(json.get("Index").number(), json.get("Author").text()))
+        .stream()
+        .filter(author -> !author.getValue().isEmpty())
+        .collect(
+            Collectors.toUnmodifiableMap(
+                Map.Entry::getKey, Map.Entry::getValue, (first, same) -> first));
+  }
+
+  private Transport.Response readChanges(String prefix, int limit) {
     String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
-    return read(path + "?recurse&limit=" + limit).list(KvHistory::change);
+    return read(path + "?recurse&limit=" + limit);
   }
 
   /// Returns the entry of a key as it was this long ago, if it existed.

@@ -30,7 +30,11 @@ final class ExportedBindings implements AutoCloseable {
   /// @param listed the field `Health` of the key
   /// @throws CommandError if the token may not see the whole binding
   JsonObject of(String key, JsonObject listed) {
-    JsonObject health = checks(listed, "own").isEmpty() ? listed : withDefinition(key);
+    return fromHealth(key, checks(listed, "own").isEmpty() ? listed : withDefinition(key));
+  }
+
+  /// @param health with the definition of the key's own check
+  static JsonObject fromHealth(String key, JsonObject health) {
     List<JsonObject> named = checks(health, "named");
     List<JsonObject> own = checks(health, "own");
     if (health.isTrue("Filtered")

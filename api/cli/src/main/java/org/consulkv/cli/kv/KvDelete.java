@@ -24,6 +24,8 @@ public final class KvDelete extends ClientCommand {
   private final Flag recurse =
       flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
+  private final Flag message = KvWrite.messageFlag(flags);
+
   public KvDelete() {
     super(RequestScope.NAMESPACE, "Error! Failed deleting");
   }
@@ -40,7 +42,9 @@ public final class KvDelete extends ClientCommand {
         "Removes one key or a whole prefix",
         """
         Deleting a key that does not exist succeeds. With -recurse and without KEY, the
-        command deletes every key in the store.
+        command deletes every key in the store. A prefix is plain text: "app" includes
+        apple/x, and "app/" does not. On a terminal, -recurse reports what it has
+        deleted, and how to restore it.
         """,
         "consul kv delete app/color",
         "consul kv delete -recurse app/");
@@ -54,7 +58,12 @@ public final class KvDelete extends ClientCommand {
       return terminal.fail(error);
     }
     try {
-      int status = delete(client.delete("/v1/kv/" + PercentEncoding.key(key)), key, terminal);
+      Request request = client.delete("/v1/kv/" + PercentEncoding.key(key));
+      request.paramIf(message.isSet(), "message", message.text());
+      int status =
+          recurse.isOn()
+              ? deleteTree(client, request, key, terminal)
+              : delete(request, key, terminal);
       if (status == ExitCode.OK && !recurse.isOn()) {
         if (key.endsWith("/")) {
           noteRemainingKeys(client, key, terminal);
@@ -117,12 +126,18 @@ public final class KvDelete extends ClientCommand {
         : "";
   }
 
-  private int delete(Request request, String key, Terminal terminal) {
-    if (recurse.isOn()) {
-      request.param("recurse", "").sendOk().close();
-      terminal.print("Success! Deleted keys with prefix: " + key);
-      return ExitCode.OK;
+  /// Scripts are spared the requests of the report.
+  private int deleteTree(Client client, Request request, String prefix, Terminal terminal) {
+    DeletionReport report = terminal.isScreen() ? DeletionReport.before(client, prefix) : null;
+    request.param("recurse", "").sendOk().close();
+    terminal.print("Success! Deleted keys with prefix: " + prefix);
+    if (report != null) {
+      report.print(flags, terminal);
     }
+    return ExitCode.OK;
+  }
+
+  private int delete(Request request, String key, Terminal terminal) {
     if (cas.isOn()) {
       request.param("cas", Long.toUnsignedString(modifyIndex.number()));
     }

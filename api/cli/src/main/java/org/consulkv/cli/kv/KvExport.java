@@ -1,8 +1,13 @@
 package org.consulkv.cli.kv;
 
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
@@ -11,19 +16,29 @@ import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputData;
+import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.cli.snapshot.SnapshotFile;
+import org.consulkv.cli.snapshot.StateReader;
+import org.consulkv.cli.snapshot.StateReader.SavedKey;
 
 /// `consul kv export`.
 public final class KvExport extends ClientCommand {
   private final Flag noChecks = flags.toggle("no-checks", "Omits the checks of keys");
 
-  public KvExport() {
+  private final Flag snapshot =
+      flags.string("snapshot", "FILE", "Reads the keys from this snapshot, without an agent");
+  private final StateReader reader;
+
+  public KvExport(StateReader reader) {
     super(RequestScope.NAMESPACE, "Error querying Consul agent");
+    this.reader = reader;
     acceptJsonFormat();
   }
 
@@ -36,13 +51,19 @@ public final class KvExport extends ClientCommand {
         Each entry has the key, its flags, its value in Base64, and its TTL and checks
         if it has any. Without PREFIX, the command exports all keys that the token may
         read. It fails if the token may not see the checks of one of them.
+        With -snapshot, it reads a backup in either format. That needs no token, and
+        memory only for the keys with the prefix.
         """,
-        "consul kv export app/ > app.json");
+        "consul kv export app/ > app.json",
+        "consul kv export -snapshot=backup.snap app/ | consul kv import -");
   }
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String prefix = KeyArgument.of(arguments);
+    if (snapshot.isSet()) {
+      return exportSnapshot(prefix, terminal);
+    }
     Request request =
         client
             .get("/v1/kv/" + PercentEncoding.key(prefix))
@@ -52,26 +73,67 @@ public final class KvExport extends ClientCommand {
       progress.step("Downloading");
       try (Response response = KvPair.orExplained(request.send()).downloaded();
           var bindings = new ExportedBindings(client, prefix)) {
-        progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
-        Iterator<JsonObject> entries =
+        Stream<KvPair> pairs =
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
-                .map(pair -> {
-                  progress.add(1);
-                  if (Objects.requireNonNull(pair).key().contains("\uFFFD")) {
-                    terminal.hint(
-                        "Some names are not UTF-8, and JSON has U+FFFD in their place. A snapshot"
-                            + " keeps them.");
-                  }
-                  return entry(pair, bindings);
-                })
-                .iterator();
-        JsonWriter.print(entries, "\t", terminal::print);
+                .map(pair -> Objects.requireNonNull(pair));
+        print(pairs, bindings::of, progress, terminal);
       }
     }
     return ExitCode.OK;
   }
 
-  private JsonObject entry(KvPair pair, ExportedBindings bindings) {
+  /// Prints nothing before the checksums of the file are verified.
+  private int exportSnapshot(String prefix, Terminal terminal) {
+    List<SavedKey> keys = new ArrayList<>();
+    try (Progress progress = terminal.progress();
+        InputData data = InputData.ofFile(snapshot.text(), progress)) {
+      var _ =
+          SnapshotFile.read(
+              progress.reading("Reading", data.rewind(), data.size()),
+              state -> keys.addAll(reader.keys(state, prefix)));
+      print(keys.stream().map(KvExport::pair), ExportedBindings::fromHealth, progress, terminal);
+    } catch (FileNotFoundException e) {
+      return terminal.fail(
+          "Error opening snapshot file: " + InputFiles.openError(snapshot.text(), e));
+    } catch (IOException e) {
+      return terminal.fail("Error reading snapshot: " + e.getMessage());
+    }
+    if (keys.isEmpty()) {
+      terminal.hint(
+          "The snapshot has no key with this prefix. \"consul snapshot inspect -kvdetails FILE\""
+              + " lists its folders.");
+    }
+    return ExitCode.OK;
+  }
+
+  private static KvPair pair(SavedKey saved) {
+    String base64 = Base64.getEncoder().encodeToString(saved.value().shared());
+    return new KvPair(saved.key(), base64, saved.flags(), 0, "", 0, 0, saved.ttl(), saved.health());
+  }
+
+  /// @param bindings returns the binding of a key with this health
+  private void print(
+      Stream<KvPair> pairs,
+      BiFunction<String, JsonObject, JsonObject> bindings,
+      Progress progress,
+      Terminal terminal) {
+    progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
+    Iterator<JsonObject> entries =
+        pairs
+            .map(pair -> {
+              progress.add(1);
+              if (pair.key().contains("\uFFFD")) {
+                terminal.hint(
+                    "Some names are not UTF-8, and JSON has U+FFFD in their place. A snapshot"
+                        + " keeps them.");
+              }
+              return entry(pair, bindings);
+            })
+            .iterator();
+    JsonWriter.print(entries, "\t", terminal::print);
+  }
+
+  private JsonObject entry(KvPair pair, BiFunction<String, JsonObject, JsonObject> bindings) {
     JsonObject entry =
         new JsonObject()
             .put("key", pair.key())
@@ -83,6 +145,6 @@ public final class KvExport extends ClientCommand {
     JsonObject health = pair.health();
     return health == null || noChecks.isOn()
         ? entry
-        : entry.put("binding", bindings.of(pair.key(), health));
+        : entry.put("binding", bindings.apply(pair.key(), health));
   }
 }

@@ -45,7 +45,8 @@ public final class KvHistory extends ClientCommand {
         and the start of the value. To get a whole value, pass its index to
         "consul kv get -at". With -recurse, a line also has the key, and whether it
         was created, updated or deleted. The servers need kv_history, which -dev
-        enables. Changes of "consul kv sync" also show its message.
+        enables. A line also has the -message of its change and, if you have acl:read,
+        the name that the writer's token had.
         """,
         "consul kv history -limit=10 app/color",
         "consul kv history -recurse app/");
@@ -67,12 +68,15 @@ public final class KvHistory extends ClientCommand {
     if (format.printed(versions, terminal)) {
       return ExitCode.OK;
     }
-    boolean hasMessages = versions.stream().anyMatch(it -> !it.text("Message").isEmpty());
+
     List<String> columns = new ArrayList<>(List.of("Index", "Time", "AccessorID"));
+    if (has(versions, "Author")) {
+      columns.add("Author");
+    }
     if (recurse.isOn()) {
       columns.addAll(List.of("Change", "Key"));
     }
-    if (hasMessages) {
+    if (has(versions, "Message")) {
       columns.add("Message");
     }
     columns.add("Value");
@@ -82,6 +86,10 @@ public final class KvHistory extends ClientCommand {
     }
     terminal.print(table.toString());
     return ExitCode.OK;
+  }
+
+  private static boolean has(List<JsonObject> versions, String field) {
+    return versions.stream().anyMatch(it -> !it.text(field).isEmpty());
   }
 
   private static String cell(JsonObject version, String column) {

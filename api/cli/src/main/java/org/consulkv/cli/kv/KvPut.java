@@ -43,6 +43,7 @@ public final class KvPut extends ClientCommand {
       flags.string("ttl", "DURATION", "Deletes the key after this time unless it is renewed");
   private final Flag fence =
       flags.toggle("fence", "With -acquire, prints the lock's fencing number");
+  private final Flag message = KvWrite.messageFlag(flags);
   private final BindingFlags binding = new BindingFlags(flags);
 
   public KvPut() {
@@ -70,6 +71,7 @@ public final class KvPut extends ClientCommand {
         """,
         "consul kv put app/color blue",
         "consul kv put -ttl=30s workers/a idle",
+        "consul kv put -message=\"ticket 481\" app/limit 200",
         "consul kv put -http=http://{value}/ready -probe-from=servers backends/a 10.0.0.5:8080",
         "consul kv put -cas -modify-index=42 app/settings @settings.json");
   }
@@ -103,6 +105,7 @@ public final class KvPut extends ClientCommand {
     }
     Request request = binding.addTo(KvWrite.put(client, key, value, keyFlags.number()));
     request.paramIf(ttl.isSet(), "ttl", ttl.text());
+    request.paramIf(message.isSet(), "message", message.text());
     int status = send(request, key, terminal);
     if (status == ExitCode.OK) {
       binding.advise(value, terminal);

@@ -28,6 +28,7 @@ public final class KvRollback extends ClientCommand {
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
   private final Flag recurse =
       flags.toggle("recurse", "Restores all keys that start with KEY, which may then be omitted");
+  private final Flag message = KvWrite.messageFlag(flags);
   private final OutputFormat format = outputFormat();
 
   public KvRollback() {
@@ -74,6 +75,8 @@ public final class KvRollback extends ClientCommand {
     Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
     request.paramIf(index.isSet(), "cas", index.text());
     request.paramIf(recurse.isOn(), "recurse", "");
+    message.setUsed(!planOnly);
+    request.paramIf(message.isSet() && !planOnly, "message", message.text());
     JsonObject result = request.sendOk().requiredObject();
     if (format.printed(result, terminal)) {
       return planOnly && !result.objects("Changes").isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
@@ -114,12 +117,17 @@ public final class KvRollback extends ClientCommand {
     }
     terminal.print("Plan: " + written + " to write, " + deleted + " to delete");
     String options = "-at=" + preview.number("At") + " -index=" + preview.number("Index");
-    terminal.print(at.isSet() ? "To apply it, use " + options : instruction(options, key));
+    terminal.print(
+        at.isSet()
+            ? "To apply it, use " + options
+            : "Nothing was changed. To apply the plan, "
+                + instruction(flags, recurse.isOn() ? "-recurse " + options : options, key));
     return ExitCode.NO_MATCH;
   }
 
-  /// Repeats the options that select the keys and the cluster, but not a token.
-  private String instruction(String options, String key) {
+  /// Says how to run a rollback. Repeats the options that select the keys and the cluster, but not
+  /// a token.
+  static String instruction(FlagSet flags, String options, String key) {
     var line = new StringJoiner(" ").add("consul kv rollback");
     String token = "";
     for (FlagSet.Given given : flags.given()) {
@@ -130,10 +138,10 @@ public final class KvRollback extends ClientCommand {
         line.add(ShellWords.quote("-" + name + "=" + given.value()));
       }
     }
-    line.add(recurse.isOn() ? "-recurse " + options : options);
+    line.add(options);
     if (!key.isEmpty()) {
       line.add((key.startsWith("-") ? "-- " : "") + ShellWords.quote(key));
     }
-    return "Nothing was changed. To apply the plan, run" + token + ":\n  " + line;
+    return "run" + token + ":\n  " + line;
   }
 }

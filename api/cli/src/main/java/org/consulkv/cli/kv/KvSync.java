@@ -35,8 +35,7 @@ public final class KvSync extends ClientCommand {
       flags.toggle("prune", "Deletes keys that have no file; with -to-files, the reverse");
   private final Flag expand =
       flags.toggle("expand", "Writes a key for each value in JSON, YAML and properties files");
-  private final Flag message =
-      flags.string("message", "TEXT", "Reason for the change, which the history keeps");
+  private final Flag message = KvWrite.messageFlag(flags);
   private final Flag toFiles = flags.toggle("to-files", "Copies the keys to the directory");
   private final Flag diff = flags.toggle("diff", "Prints the lines that differ, secrets included");
   private final Flag hidden =

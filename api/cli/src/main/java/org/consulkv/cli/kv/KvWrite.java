@@ -6,6 +6,8 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.json.JsonObject;
 
 /// Requests that write keys.
@@ -15,6 +17,11 @@ final class KvWrite {
           + " shows.";
 
   private KvWrite() {}
+
+  /// Declares `-message`, which is sent as the parameter of that name.
+  static Flag messageFlag(FlagSet flags) {
+    return flags.string("message", "TEXT", "Reason for the change, which the history keeps");
+  }
 
   static Request put(Client client, String key, byte[] value, long flags) {
     if (key.startsWith("/")) {

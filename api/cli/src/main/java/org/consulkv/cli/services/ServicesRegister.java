@@ -14,6 +14,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /// `consul services register`.
 public final class ServicesRegister extends ClientCommand {
@@ -91,6 +92,7 @@ public final class ServicesRegister extends ClientCommand {
         return terminal.fail("Error registering service " + Quoting.go(shown) + ": " + e.text());
       }
       terminal.print("Registered service: " + shown);
+      warnAboutUrls(shown, service, terminal);
       if (placement == Placement.AGENTLESS && Placement.idOf(service).equals(shown)) {
         terminal.hint(
             "The name is also the ID, which is unique in the datacenter. Give each further"
@@ -109,5 +111,29 @@ public final class ServicesRegister extends ClientCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  /// Agents accept any URL, as Consul does. The warning omits it, because it may have a password.
+  private static void warnAboutUrls(String name, JsonObject service, Terminal terminal) {
+    List<@Nullable Object> checks = new ArrayList<>();
+    checks.add(service.find("Check"));
+    if (service.find("Checks") instanceof List<?> more) {
+      checks.addAll(more);
+    }
+    for (Object check : checks) {
+      if (check instanceof JsonObject fields
+          && fields.find("HTTP") instanceof String url
+          && !url.matches("(?is)|https?://.*")) {
+        terminal.error(
+            "Warning: an HTTP check of "
+                + Quoting.go(name)
+                + " can never pass, because its URL does not start with http:// or https://."
+                + " Correct it, and register again.");
+      }
+    }
+    if (service.find("Connect") instanceof JsonObject connect
+        && connect.find("SidecarService") instanceof JsonObject sidecar) {
+      warnAboutUrls(name, sidecar, terminal);
+    }
   }
 }

@@ -6,6 +6,8 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KvTreeCommandsTest {
   private static final String TREE =
@@ -122,5 +124,37 @@ class KvTreeCommandsTest {
     assertThat(shell.err()).isEqualTo("Error! Missing KEY argument\n");
     assertThat(shell.run("kv", "delete", "-cas", "-modify-index=5", "a")).isEqualTo(1);
     assertThat(shell.err()).startsWith("Error! Did not delete key a: CAS failed\n");
+  }
+
+  @Test
+  void reportsARecursiveDeleteOnlyOnATerminal() {
+    agent
+        .on("DELETE /v1/kv/app?recurse=", 200, "true")
+        .on("GET /v1/kv/app?keys=", 200, "[\"app\",\"app/a\",\"apple/x\",\"apple/y\",\"apps\"]")
+        .on("GET /v1/kv-rollback/app?at=now&recurse=", 400, "History is disabled");
+
+    assertThat(shell.run("kv", "delete", "-recurse", "app")).isZero();
+    String out = shell.out();
+    assertThat(shell.err()).isEmpty();
+    assertThat(agent.requests()).hasSize(1);
+
+    assertThat(shell.onScreen().run("kv", "delete", "-recurse", "app")).isZero();
+    assertThat(shell.out()).isEqualTo(out);
+    assertThat(shell.err())
+        .startsWith("Deleted 5 keys.\nWarning: that includes 3 outside \"app/\": apple/, apps.")
+        .contains("consul kv export -snapshot=FILE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, consul kv rollback -datacenter=b -recurse -at=7 a/", "410, from a backup"})
+  void offersARollbackIfTheHistoryHasTheDeletedKeys(int status, String advice) {
+    agent
+        .on("DELETE /v1/kv/a/?dc=b&recurse=", 200, "true")
+        .on("GET /v1/kv/a/?dc=b&keys=", 200, "[\"a/1\"]")
+        .on("GET /v1/kv-rollback/a/?at=now&dc=b&recurse=", 200, "{\"At\":7}")
+        .on("GET /v1/kv/a/?at=7&dc=b&keys=&limit=1", status, "[]");
+
+    assertThat(shell.onScreen().run("kv", "delete", "-datacenter=b", "-recurse", "a/")).isZero();
+    assertThat(shell.err()).startsWith("Deleted 1 key.\nHint: ").contains(advice);
   }
 }

@@ -183,4 +183,23 @@ class ServicesCommandsTest {
     assertThat(shell.run("services", "run", "-name=web", "--", "/bin/sh", "-c", "exit 42"))
         .isEqualTo(42);
   }
+
+  @Test
+  void warnsOfACheckWhoseUrlHasNoScheme(@TempDir Path folder) throws IOException {
+    agent.on("PUT /v1/agent/service/register", 200, "");
+    Path file =
+        Files.writeString(
+            folder.resolve("all.json"),
+            """
+            {"services": [
+              {"name": "one", "check": {"http": "localhost:80/up"}},
+              {"name": "good", "checks": [{"http": "HTTPS://h/"}, {"tcp": "h:1"}]},
+              {"name": "list", "checks": [{"ttl": "1s"}, {"http": "/up"}]}]}
+            """);
+
+    assertThat(shell.run("services", "register", file.toString())).isZero();
+    assertThat(shell.err())
+        .contains("\"one\" can never pass", "\"list\" can never pass")
+        .hasLineCount(2);
+  }
 }

@@ -9,9 +9,11 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.ActivityApply;
 import org.consulkv.state.history.HistoryTables.Status;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.BindingApply;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
@@ -20,6 +22,7 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
 /// Records the changes of keys, and applies the commands of the history.
 public final class HistoryApply {
@@ -135,10 +138,15 @@ public final class HistoryApply {
     deletions.forEach(deletion -> KvApply.apply(txn, deletion));
     for (ExtendedKvCommand.Write write : writes) {
       KvApply.apply(txn, write);
-      if (write.binding() != null && !command.startsChecks()) {
+      if (!command.startsChecks() && needsNodePermission(txn, write.binding())) {
         BindingApply.suspend(txn, write.write().key());
       }
     }
     return new HistoryOutcome.Restored(writes.size(), deletions.size());
+  }
+
+  private static boolean needsNodePermission(Transaction txn, @Nullable Binding restored) {
+    Binding.OwnCheck own = restored == null ? null : restored.own();
+    return own != null && (!own.isTtl() || txn.version() < StateVersion.RESTORED_TTL_CHECKS);
   }
 }

@@ -98,6 +98,7 @@ final class HistoryEdit {
             previousIndex,
             lastMillis,
             stamp.author(),
+            stamp.authorName(),
             message,
             before,
             formerTtlNanos(key),
@@ -119,7 +120,8 @@ final class HistoryEdit {
   boolean hasRoomFor(Iterable<KvEntry> deleted, Stamp stamp) {
     long needed = addedBytes;
     for (KvEntry entry : deleted) {
-      needed += UndoRecord.bytes(entry.key(), stamp.author(), entry);
+      needed +=
+          UndoRecord.bytes(entry.key(), stamp.author(), stamp.authorName(), stamp.message(), entry);
       if (needed > retention.maxBytes()) {
         return false;
       }

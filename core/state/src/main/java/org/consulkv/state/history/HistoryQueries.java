@@ -35,7 +35,16 @@ public final class HistoryQueries {
   /// @param timeMillis 0 if the change that wrote it is not retained
   /// @param entry null for a deletion
   public record Version(
-      long index, long timeMillis, String author, String message, @Nullable KvEntry entry) {}
+      long index,
+      long timeMillis,
+      String author,
+      String authorName,
+      String message,
+      @Nullable KvEntry entry) {
+    public Version withoutAuthorName() {
+      return new Version(index, timeMillis, author, "", message, entry);
+    }
+  }
 
   /// A version in a list of several keys.
   ///
@@ -89,7 +98,7 @@ public final class HistoryQueries {
       entry = change.before();
     }
     if (entry != null && versions.size() < limit) {
-      versions.add(new Version(entry.modifyIndex(), 0, "", "", entry));
+      versions.add(new Version(entry.modifyIndex(), 0, "", "", "", entry));
     }
     return versions;
   }
@@ -124,7 +133,12 @@ public final class HistoryQueries {
 
   private static Version version(UndoRecord change, @Nullable KvEntry after) {
     return new Version(
-        change.index(), change.timeMillis(), change.author(), change.message(), after);
+        change.index(),
+        change.timeMillis(),
+        change.author(),
+        change.authorName(),
+        change.message(),
+        after);
   }
 
   /// The key as it was after the command with this index.

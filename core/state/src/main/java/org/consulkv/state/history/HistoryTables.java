@@ -129,6 +129,9 @@ public final class HistoryTables {
     hash = RowHasher.mix(hash, row.ttlNanos());
     hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
     hash = RowHasher.mix(hash, row.message().hashCode());
+    if (!row.authorName().isEmpty()) { // other rows have the hash that release 2.0 computes
+      hash = RowHasher.mix(hash, row.authorName().hashCode());
+    }
     return RowHasher.mix(hash, row.author().hashCode());
   }
 

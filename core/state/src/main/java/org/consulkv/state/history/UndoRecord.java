@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param previousIndex the index since which the key had the value `before`; 0 if it was missing
 ///   since the start of the history or since a [Gap]
 /// @param author the accessor of a token, or empty
+/// @param authorName a description of that token at the time of the change, or empty
 /// @param message the reason that the writer gave, or empty
 /// @param before null if the key did not exist
 /// @param ttlNanos the TTL that `before` had when it was replaced; 0 for none
@@ -26,6 +27,7 @@ public record UndoRecord(
     long previousIndex,
     long timeMillis,
     String author,
+    String authorName,
     String message,
     @Nullable KvEntry before,
     long ttlNanos,
@@ -50,6 +52,7 @@ public record UndoRecord(
         previousIndex,
         millis,
         author,
+        authorName,
         message,
         before,
         ttlNanos,
@@ -60,13 +63,15 @@ public record UndoRecord(
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
   /// another formula needs a new state version.
   int bytes() {
-    return (int) HeapSize.of(binding) + bytes(key, author, before) + 2 * message.length();
+    return (int) HeapSize.of(binding) + bytes(key, author, authorName, message, before);
   }
 
-  static int bytes(Key key, String author, @Nullable KvEntry before) {
+  static int bytes(
+      Key key, String author, String authorName, String message, @Nullable KvEntry before) {
     return OVERHEAD_BYTES
         + KEY_COPIES * HistoryTables.escapedLength(key)
         + author.length()
+        + 2 * (authorName.length() + message.length())
         + (before == null ? 0 : before.value().length());
   }
 }

@@ -83,6 +83,11 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
       return !isOfServers() && ttl.isZero();
     }
 
+    /// Whether it only waits for heartbeats, so that no agent or server connects anywhere for it.
+    public boolean isTtl() {
+      return ttl.isPositive();
+    }
+
     public OwnCheck withNode(String other) {
       return new OwnCheck(other, type, target, definition, ttl, initialStatus, gracePeriod);
     }

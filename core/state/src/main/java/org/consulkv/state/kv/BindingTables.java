@@ -23,7 +23,7 @@ public final class BindingTables {
     /// Whether the key's own check waits for heartbeats.
     public boolean hasTtlCheck() {
       Binding.OwnCheck own = binding.own();
-      return own != null && own.ttl().isPositive() && !ownId.isEmpty();
+      return own != null && own.isTtl() && !ownId.isEmpty();
     }
 
     private Optional<NodeScopedId> ownCheck() {

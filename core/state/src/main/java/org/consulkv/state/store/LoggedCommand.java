@@ -48,8 +48,10 @@ record LoggedCommand(Command command, Stamp stamp, Bytes encoded) {
     }
     if (txn.reservation() == null) {
       Command content = command instanceof AuthorizedCommand it ? it.command() : command;
-      String message = content instanceof SyncCommand.Commit commit ? commit.message() : "";
-      HistoryApply.record(txn, usage, stamp, message);
+      Stamp stored = stamp.forVersion(txn.version());
+      String message =
+          content instanceof SyncCommand.Commit commit ? commit.message() : stored.message();
+      HistoryApply.record(txn, usage, stored, message);
     }
     if (txn.index() != txn.restoreIndex()
         && CopyGuard.hasCopy(txn)

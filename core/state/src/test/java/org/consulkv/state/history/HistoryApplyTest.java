@@ -140,12 +140,13 @@ class HistoryApplyTest {
       long first = run.states.firstKey();
       run.expectedEntry(key, first)
           .ifPresent(entry ->
-              expected.add(new HistoryQueries.Version(entry.modifyIndex(), 0, "", "", entry)));
+              expected.add(new HistoryQueries.Version(entry.modifyIndex(), 0, "", "", "", entry)));
       for (long index = first + 1; index <= run.store.index(); index++) {
         Optional<KvEntry> entry = run.expectedEntry(key, index);
         if (!entry.equals(run.expectedEntry(key, index - 1))) {
           expected.addFirst(
-              new HistoryQueries.Version(index, 10 * index, "by" + index, "", entry.orElse(null)));
+              new HistoryQueries.Version(
+                  index, 10 * index, "by" + index, "", "", entry.orElse(null)));
         }
       }
       assertThat(HistoryQueries.versions(run.view(), key, 1_000)).isEqualTo(expected);

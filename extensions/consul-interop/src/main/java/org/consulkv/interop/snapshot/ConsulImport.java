@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
@@ -163,6 +164,23 @@ public final class ConsulImport {
               ? name.toUtf8()
               : "";
       visitor.record(RecordType.label(records.type()), key, records.bytes());
+    }
+  }
+
+  /// Passes on the keys of a file, except those of other namespaces and partitions.
+  public static void scanKeys(InputStream state, Consumer<KvEntry> visitor) throws IOException {
+    var records = new RecordReader(state);
+    try {
+      while (records.next()) {
+        if (records.type() == RecordType.KEY.number) {
+          RecordFields in = RecordFields.of(records.value());
+          if (in.otherScope().isEmpty()) {
+            visitor.accept(StoreRecords.key(in));
+          }
+        }
+      }
+    } catch (IllegalArgumentException e) {
+      throw records.invalid(String.valueOf(e.getMessage()));
     }
   }
 

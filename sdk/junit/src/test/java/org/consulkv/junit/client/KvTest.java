@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
+import org.consulkv.client.Consistency;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Kv;
 import org.consulkv.client.KvChanges;
@@ -58,6 +59,7 @@ class KvTest {
         .map(change -> change.entry().map(KvEntry::text).orElse("deleted") + " " + change.created())
         .containsExactly("deleted false", "2 false", "1 true");
     assertThat(changes.getFirst().accessorId()).isNotEmpty();
+    assertThat(kv.history().authors("history/", 1)).containsOnlyKeys(changes.getFirst().index());
     assertThat(kv.history().get("history/a", changes.getLast().index()))
         .isEqualTo(changes.getLast().entry());
     assertThatThrownBy(() -> kv.history().get("history/a", Duration.ofDays(1)))
@@ -159,5 +161,20 @@ class KvTest {
           .hasMessageContaining("403: ACL not found");
       assertThatThrownBy(() -> remote.kv().get("a")).hasMessageContaining("No path to datacenter");
     }
+  }
+
+  @Test
+  void storesTheMessageOfEveryWrite(ConsulClient client) {
+    Kv kv = client.kv().withMessage("a&b ü?").withConsistency(Consistency.STALE);
+    kv.put("noted/a", "1");
+    kv.put("noted/b", "1", Duration.ofHours(1));
+    assertThat(kv.compareAndSet("noted/c", 0, "1")).isTrue();
+    assertThat(kv.transaction(KvOperation.put("noted/a", "2")).succeeded()).isTrue();
+    kv.delete("noted/a");
+    kv.deletePrefix("noted/");
+
+    assertThat(client.kv().history().changes("noted/", 10))
+        .hasSize(7)
+        .allMatch(change -> change.message().equals("a&b ü?"));
   }
 }

@@ -121,14 +121,15 @@ public final class KvRoutes {
                     Parameter.ACQUIRE,
                     Parameter.RELEASE,
                     Parameter.TTL,
-                    Parameter.DETAILS)
+                    Parameter.DETAILS,
+                    Parameter.MESSAGE)
                 .takes(KvParameters.BINDING)
                 .documentsBody(ApiType.BYTES)
                 .documentsHeader("X-Consul-Fence")
                 .documentsPermission("key:write")
                 .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::delete)
                 .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
-                .takes(Parameter.RECURSE, Parameter.CAS)
+                .takes(Parameter.RECURSE, Parameter.CAS, Parameter.MESSAGE)
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-health/{key}")
@@ -199,7 +200,11 @@ public final class KvRoutes {
                     "rollBackKey",
                     "Restore a key or a prefix from the history",
                     ApiType.KV_ROLLBACK)
-                .takes(Parameter.AT_ROLLBACK, Parameter.RECURSE, Parameter.CAS_ROLLBACK),
+                .takes(
+                    Parameter.AT_ROLLBACK,
+                    Parameter.RECURSE,
+                    Parameter.CAS_ROLLBACK,
+                    Parameter.MESSAGE),
             routes
                 .at("/v1/kv-purge/{key}")
                 .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::purge)
@@ -310,7 +315,13 @@ public final class KvRoutes {
       write = new KvCommand.Set(key, value, flags);
     }
     boolean reportsFence = !ttl.isZero() || query.has(Parameter.DETAILS);
-    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(request));
+    var put =
+        new KvWrites.Put(
+            write,
+            ttl,
+            reportsFence,
+            BindingReader.fromParameters(request),
+            query.first(Parameter.MESSAGE));
     request.run(put, outcome -> answerPut(request, outcome));
   }
 
@@ -425,7 +436,11 @@ public final class KvRoutes {
     long cas = query.value(Parameter.CAS).map(Long::parseLong).orElse(0L);
     request.run(
         new KvWrites.Rollback(
-            key, query.has(Parameter.RECURSE), KvParameters.point(query, clock), cas),
+            key,
+            query.has(Parameter.RECURSE),
+            KvParameters.point(query, clock),
+            cas,
+            query.first(Parameter.MESSAGE)),
         restored ->
             request.json(json -> {
               json.writeStartObject();
@@ -457,11 +472,12 @@ public final class KvRoutes {
     refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at", "passing");
     Optional<Long> cas =
         query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
+    String message = query.first(Parameter.MESSAGE);
     answer(
         request,
         cas.isPresent()
-            ? new KvWrites.DeleteCas(key, cas.get())
-            : new KvWrites.Delete(key, query.has(Parameter.RECURSE)));
+            ? new KvWrites.DeleteCas(key, cas.get(), message)
+            : new KvWrites.Delete(key, query.has(Parameter.RECURSE), message));
   }
 
   /// Checks the parameters of reads. Writes do not use them, but refuse malformed ones as Consul

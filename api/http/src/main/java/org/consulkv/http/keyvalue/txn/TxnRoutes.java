@@ -59,7 +59,7 @@ public final class TxnRoutes {
         .with(Route.Trait.RETRYABLE)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
-        .takes(Parameter.DETAILS, Parameter.STALE, Parameter.CONSISTENT)
+        .takes(Parameter.DETAILS, Parameter.MESSAGE, Parameter.STALE, Parameter.CONSISTENT)
         .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))
         .documentsStatus(409);
   }
@@ -91,7 +91,7 @@ public final class TxnRoutes {
             }
           }
           request.run(
-              new TxnOperations.Run(transaction),
+              new TxnOperations.Run(transaction, request.query().first(Parameter.MESSAGE)),
               result ->
                   request.json(
                       reply(request, result),

@@ -11,6 +11,7 @@ import { agent, notify, token } from "../core/state.js";
  * @property {number} Index
  * @property {string} [Time] missing if the change that wrote it is not retained
  * @property {string} [AccessorID]
+ * @property {string} [Author] the token's name at that time; needs acl:read
  * @property {string} [Message]
  * @property {(import("./diff.js").Content & { CreateIndex: number }) | null} KV null for a deletion
  */
@@ -124,16 +125,16 @@ class Authors {
 let cache;
 
 /**
- * The description of the token that wrote a version, or else the start of its accessor.
+ * The name of the token that wrote a version, as stored or as it is now, or else the start of its accessor.
  * @param {Omit<Version, "KV">} version
  */
-export function authorOf({ Time, AccessorID }, { linked = true } = {}) {
+export function authorOf({ Time, AccessorID, Author }, { linked = true } = {}) {
   if (!Time || !agent.aclEnabled) return nothing;
   if (!AccessorID) return html`<span title="For example by a TTL, or the end of a session">automatic</span>`;
   const id = `${route.datacenter} ${token}`;
   if (cache?.id !== id) cache = { id, authors: new Authors() };
   const author = cache.authors.get(AccessorID);
-  const name = author?.name || `token ${AccessorID.slice(0, 8)}`;
+  const name = Author || author?.name || `token ${AccessorID.slice(0, 8)}`;
   return linked && author?.isReadable
     ? html`<a href=${link("tokens", AccessorID)} title=${AccessorID}>${name}</a>`
     : html`<span title=${AccessorID}>${name}</span>`;

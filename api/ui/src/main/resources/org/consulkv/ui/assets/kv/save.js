@@ -49,10 +49,10 @@ export function compareAndSet(change, message) {
 }
 
 /**
- * Only a sync takes a message. It compares the index of all keys that start with the name, so this reads that index
- * first and then checks the key: if the sync succeeds, the key cannot have changed after the check. A change of another
- * such key only causes another attempt. A sync removes a TTL, which is therefore set again, unless someone else has
- * written the key by then.
+ * Only a sync takes a message in every state version. It compares the index of all keys that start with the name, so
+ * this reads that index first and then checks the key: if the sync succeeds, the key cannot have changed after the
+ * check. A change of another such key only causes another attempt. A sync removes a TTL, which is therefore set again,
+ * unless someone else has written the key by then.
  * @param {Write} change
  * @param {string} message
  */

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -55,6 +55,9 @@ final class HeartbeatTimers {
   /// The longest time between two visits, and so for which a removed check keeps its memory.
   private static final long MAX_IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /// With two, there are at most about as many deadlines of removed checks as of existing ones.
+  private static final int TESTS_PER_NEW_CHECK = 2;
+
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
   private final Clock clock;
@@ -63,8 +66,8 @@ final class HeartbeatTimers {
   /// Times are relative to this reading of the clock, so that they can be compared.
   private final long originNanos;
 
-  /// By [LeaderCheck#id].
-  private final Map<String, Deadline> deadlines = new HashMap<>();
+  /// By [LeaderCheck#id], in the order in which [#dropRemoved] tests them.
+  private final SequencedMap<String, Deadline> deadlines = new LinkedHashMap<>();
 
   private final NavigableSet<Deadline> queue =
       new TreeSet<>(
@@ -276,6 +279,7 @@ final class HeartbeatTimers {
     discardAfterRestore();
     Deadline deadline = deadlines.get(check.id());
     if (deadline == null) {
+      dropRemoved();
       deadline =
           new Deadline(
               check, nowNanos() + firstTtl(check).toNanos(), check.storedPresence(state.get()));
@@ -283,6 +287,26 @@ final class HeartbeatTimers {
       enqueue(deadline, deadline.dueNanos);
     }
     return deadline;
+  }
+
+  /// Tests a few deadlines for each new one. Otherwise a client that keeps replacing checks could
+  /// fill the heap with those that await their visit, which no limit of the state covers.
+  private void dropRemoved() {
+    Snapshot now = state.get();
+    for (int i = 0; i < TESTS_PER_NEW_CHECK && !deadlines.isEmpty(); i++) {
+      Deadline oldest = deadlines.firstEntry().getValue();
+      if (oldest.check.existsIn(now)) {
+        deadlines.putLast(oldest.id, oldest);
+      } else {
+        deadlines.remove(oldest.id);
+        queue.remove(oldest);
+      }
+    }
+  }
+
+  /// The number of deadlines, including those of removed checks.
+  synchronized int size() {
+    return deadlines.size();
   }
 
   private void enqueue(Deadline deadline, long atNanos) {

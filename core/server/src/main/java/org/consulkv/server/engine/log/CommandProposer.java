@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe.
 public final class CommandProposer {
   /// The author of commands that no token is responsible for.
-  public static final Supplier<String> NO_AUTHOR = () -> "";
+  public static final Supplier<Author> NO_AUTHOR = () -> Author.NONE;
 
   private static final int MAX_ATTEMPTS = 8;
 
@@ -167,9 +167,9 @@ public final class CommandProposer {
   /// Proposes a command that is applied only if the entries still have these owners. Otherwise the
   /// outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
   ///
-  /// @param author returns the accessor of the caller's token; called at once if history is enabled
+  /// @param author identifies the caller; called at once if history is enabled
   public CompletableFuture<Outcome> propose(
-      Command command, CallerId caller, Supplier<String> author, List<Ownership> owners) {
+      Command command, CallerId caller, Supplier<Author> author, List<Ownership> owners) {
     Command logged = owners.isEmpty() ? command : new AuthorizedCommand(command, owners);
 
     Pause pause = paused.get();

@@ -61,7 +61,7 @@ public final class CommandStamper {
   }
 
   /// Returns null if the command needs no stamp.
-  @Nullable Stamp stamp(Command logged, Supplier<String> author) {
+  @Nullable Stamp stamp(Command logged, Supplier<Author> author) {
     Command command = logged instanceof AuthorizedCommand it ? it.command() : logged;
     Snapshot snapshot = state.get(); // before the clock is read
     Stamp.ClockReading reading =
@@ -71,7 +71,9 @@ public final class CommandStamper {
             ? read(snapshot.index())
             : null;
     if (historyConfigured || HistoryQueries.isEnabled(snapshot)) {
-      return new Stamp(clock.now().toEpochMilli(), author.get(), reading);
+      Author by = author.get();
+      return new Stamp(clock.now().toEpochMilli(), by.accessor(), by.name(), by.message(), reading)
+          .forVersion(snapshot.version());
     }
     return reading != null || needsTime(logged, snapshot)
         ? new Stamp(clock.now().toEpochMilli(), "", reading)

@@ -3,10 +3,12 @@ package org.consulkv.server.engine.operation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.load.TokenLimiter;
+import org.consulkv.server.engine.log.Author;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.Timeline;
@@ -59,8 +61,13 @@ public final class Context {
 
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
+    return propose(command, "");
+  }
+
+  /// @param message the caller's reason for the change, or empty
+  public CompletableFuture<Outcome> propose(Command command, String message) {
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
-        grants -> proposer.propose(command, caller.id(), caller::accessor, grants);
+        grants -> proposer.propose(command, caller.id(), author(message), grants);
     return propose
         .apply(List.of())
         .thenCompose(outcome ->
@@ -71,6 +78,15 @@ public final class Context {
                 (_, denial) -> {
                   throw caller.denied(denial);
                 }));
+  }
+
+  /// Identifies the caller for the history. Nothing is looked up while that is disabled.
+  public Supplier<Author> author(String message) {
+    return () ->
+        new Author(
+            caller.accessor(),
+            caller.token().token().map(token -> TokenNames.of(token, snapshot)).orElse(""),
+            message);
   }
 
   /// Completes with the result when the store has settled. The next write of a caller that has

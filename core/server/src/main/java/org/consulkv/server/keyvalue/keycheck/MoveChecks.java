@@ -100,7 +100,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
     }
     return context
         .proposer()
-        .propose(rebind(state, batch), caller.id(), caller::accessor, probeGrants(batch))
+        .propose(rebind(state, batch), caller.id(), context.author(""), probeGrants(batch))
         .thenComposeAsync(
             outcome -> {
               if (!(outcome instanceof TxnOutcome.Committed)) {

@@ -84,7 +84,8 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
     }
   }
 
-  record LastChange(long index, @Nullable Instant time, String author, String message) {}
+  record LastChange(
+      long index, @Nullable Instant time, String author, String authorName, String message) {}
 
   /// @param total the number of rows on all pages
   /// @param exists whether the caller may read any key with the prefix
@@ -94,6 +95,7 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
             .field("Index")
             .computed("Time", TIME, LastChange::time, OMIT_NULL)
             .field("AccessorID", "author", TEXT, OMIT_EMPTY)
+            .field("Author", "authorName", TEXT, OMIT_EMPTY)
             .field("Message", OMIT_EMPTY);
     private static final JsonMapping<Row> ROW =
         JsonMapping.of(Row.class)
@@ -132,14 +134,14 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
 
   @Override
   public ResultFilter<Rows> filter() {
-    return HealthVisibility.BRIEF.whileReading();
+    return KvPermissions.withAuthors(HealthVisibility.BRIEF.whileReading());
   }
 
   @Override
   public Indexed<Rows> evaluate(ReadContext context) {
     Snapshot state = context.snapshot();
     Authorizer caller = context.authorizer();
-    if (context.isRestricted()) {
+    if (!HealthVisibility.BRIEF.whileReading().passesAll().test(caller)) {
       context.reportHidden();
     }
     List<Row> rows = new ArrayList<>();
@@ -169,7 +171,7 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
           rows.add(Row.ofFolder(key.slice(0, slash + 1).toUtf8()));
         }
       } else if (isOnPage) {
-        rows.add(keyRow(state, health, entry));
+        rows.add(keyRow(state, caller, health, entry));
       }
     }
     long index = KvQueries.watch(state, context.watches(), prefix);
@@ -199,7 +201,7 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
     return -1;
   }
 
-  private Row keyRow(Snapshot state, VisibleHealth health, KvEntry entry) {
+  private Row keyRow(Snapshot state, Authorizer caller, VisibleHealth health, KvEntry entry) {
     int match = inValues && !search.isEmpty() ? find(entry.value()) : -1;
     String excerpt =
         match < 0
@@ -214,7 +216,7 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
         entry.session().isPresent(),
         excerpt,
         preview(entry.value()),
-        lastChange(state, entry),
+        lastChange(state, caller, entry),
         details.ttl(),
         details.expiresIn(),
         health.hasChecks(key) ? health.status(key) : null,
@@ -227,15 +229,20 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
     return Excerpts.of(start.toUtf8(), 0, PREVIEW_CHARS);
   }
 
-  private static LastChange lastChange(Snapshot state, KvEntry entry) {
+  private static LastChange lastChange(Snapshot state, Authorizer caller, KvEntry entry) {
     Version last =
         HistoryQueries.isEnabled(state)
-            ? HistoryQueries.versions(state, entry.key(), 1).getFirst()
+            ? KvPermissions.visible(
+                caller, HistoryQueries.versions(state, entry.key(), 1).getFirst())
             : null;
     return last == null || last.timeMillis() == 0
-        ? new LastChange(entry.modifyIndex(), null, "", "")
+        ? new LastChange(entry.modifyIndex(), null, "", "", "")
         : new LastChange(
-            last.index(), Instant.ofEpochMilli(last.timeMillis()), last.author(), last.message());
+            last.index(),
+            Instant.ofEpochMilli(last.timeMillis()),
+            last.author(),
+            last.authorName(),
+            last.message());
   }
 
   private static String cause(KeyHealthReport report) {

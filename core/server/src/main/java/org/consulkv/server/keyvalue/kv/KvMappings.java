@@ -55,6 +55,7 @@ public final class KvMappings {
               it -> isDated(it) ? Instant.ofEpochMilli(it.timeMillis()) : null,
               OMIT_NULL)
           .computed("AccessorID", TEXT, it -> isDated(it) ? it.author() : null, OMIT_NULL)
+          .field("Author", "authorName", TEXT, OMIT_EMPTY)
           .field("Message", OMIT_EMPTY)
           .computed("Deleted", FLAG, it -> it.entry() == null)
           .field("KV", "entry", ENTRY, NULLABLE);

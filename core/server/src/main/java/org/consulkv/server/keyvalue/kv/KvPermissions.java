@@ -18,6 +18,7 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.history.HistoryQueries.Version;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.WatchSet;
@@ -49,7 +50,8 @@ public final class KvPermissions {
   }
 
   /// Binds a key to checks, besides the permission to write it. Every reader of the key sees the
-  /// status of the named checks, and an agent connects wherever the key's own check says.
+  /// status of the named checks, and an agent connects wherever the key's own check says. A TTL
+  /// check needs nothing further: it connects nowhere, and its result does not depend on its node.
   public static Permission bind(StateView state, ProbePermissions probes, Binding binding) {
     List<Permission> needed = new ArrayList<>();
     for (Binding.CheckRef check : binding.checks()) {
@@ -57,7 +59,7 @@ public final class KvPermissions {
       needed.add(readServiceOf(state, check));
     }
     Binding.OwnCheck own = binding.own();
-    if (own != null) {
+    if (own != null && !own.isTtl()) {
       needed.add(probes.toProbeFrom(own.node()));
     }
     return Permission.all(needed);
@@ -105,6 +107,20 @@ public final class KvPermissions {
   /// For a read that skips unreadable keys itself.
   public static <T> ResultFilter<T> whileReading() {
     return ResultFilter.whileReading(caller -> caller.allows(Resource.KEY, Access.READ));
+  }
+
+  /// The name of an author is the description of a token, so it needs the same permission.
+  static boolean seesAuthors(Authorizer caller) {
+    return caller.allows(Resource.ACL, Access.READ);
+  }
+
+  static Version visible(Authorizer caller, Version version) {
+    return seesAuthors(caller) ? version : version.withoutAuthorName();
+  }
+
+  /// Extends the filter of a read that calls [#visible].
+  static <T> ResultFilter<T> withAuthors(ResultFilter<T> filter) {
+    return new ResultFilter<>(filter.passesAll().and(KvPermissions::seesAuthors), filter.keep());
   }
 
   public static void requireName(Key key) {

@@ -132,7 +132,18 @@ public final class KvReads {
   public record Versions(Key key, int limit) implements OfKey<List<HistoryQueries.Version>> {
     @Override
     public Indexed<List<HistoryQueries.Version>> evaluate(ReadContext context) {
-      return fromHistory(context, key, state -> HistoryQueries.versions(state, key, limit));
+      return fromHistory(
+          context,
+          key,
+          state ->
+              HistoryQueries.versions(state, key, limit).stream()
+                  .map(version -> KvPermissions.visible(context.authorizer(), version))
+                  .toList());
+    }
+
+    @Override
+    public ResultFilter<List<HistoryQueries.Version>> filter() {
+      return ResultFilter.whileReading(KvPermissions::seesAuthors);
     }
   }
 

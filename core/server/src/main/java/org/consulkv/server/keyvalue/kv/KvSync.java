@@ -4,7 +4,6 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -31,8 +30,6 @@ public record KvSync(
   /// Needed before the body is read. Each key in it then needs its own permission.
   public static final Permission ANY_KEY = Permission.any(Resource.KEY, Access.WRITE);
 
-  private static final int MAX_MESSAGE_BYTES = 1024;
-
   /// Apply looks up every beginning of the prefix.
   private static final int MAX_PREFIX_BYTES = 4096;
 
@@ -42,10 +39,7 @@ public record KvSync(
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "The prefix is longer than " + MAX_PREFIX_BYTES + " bytes");
     }
-    if (Bytes.utf8(message).length() > MAX_MESSAGE_BYTES) {
-      throw new ApiException(
-          ErrorKind.BAD_REQUEST, "The message is longer than " + MAX_MESSAGE_BYTES + " bytes");
-    }
+    ChangeMessage.requireShort(message);
   }
 
   /// The comparison reveals as much as the index of the list.

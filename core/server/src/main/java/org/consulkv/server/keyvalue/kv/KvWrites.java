@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /// The operations that write keys. Lock delays depend on the leader's clock and are decided here;
 /// everything else when the command is applied. A result of false is a refusal that changed
-/// nothing.
+/// nothing. A `message` is the reason for the change, or empty; see [ChangeMessage].
 public final class KvWrites {
   private static final Logger LOG = LoggerFactory.getLogger(KvWrites.class);
 
@@ -102,10 +102,14 @@ public final class KvWrites {
   /// @param reportsFence whether the outcome of a lock has its fencing number; always with a TTL
   /// @param binding null to keep the checks that the key has
   public record Put(
-      KvCommand.ValueWrite write, Duration ttl, boolean reportsFence, @Nullable Binding binding)
+      KvCommand.ValueWrite write,
+      Duration ttl,
+      boolean reportsFence,
+      @Nullable Binding binding,
+      String message)
       implements OfKey<KvOutcome>, RetryableAction<KvOutcome> {
     public Put(KvCommand.ValueWrite write) {
-      this(write, Duration.ZERO, false, null);
+      this(write, Duration.ZERO, false, null, "");
     }
 
     /// Others wait for the release of a lock that is held.
@@ -148,7 +152,9 @@ public final class KvWrites {
       }
       boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
       Binding stored = binding == null ? null : confined(context, binding);
-      return context.propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored));
+      return context.propose(
+          isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored),
+          ChangeMessage.storable(message, context.snapshot()));
     }
   }
 
@@ -166,21 +172,26 @@ public final class KvWrites {
   }
 
   /// Deletes a key, or all keys with this prefix.
-  public record Delete(Key key, boolean recurse) implements Conditional {
+  public record Delete(Key key, boolean recurse, String message) implements Conditional {
+    public Delete(Key key, boolean recurse) {
+      this(key, recurse, "");
+    }
+
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       if (!recurse) {
-        return done(context, new KvCommand.Delete(key));
+        return done(context, new KvCommand.Delete(key), message);
       }
-      return done(context, new KvCommand.DeleteTree(key)).thenCompose(context::afterSettling);
+      return done(context, new KvCommand.DeleteTree(key), message)
+          .thenCompose(context::afterSettling);
     }
   }
 
   /// Deletes a key if it has this ModifyIndex.
-  public record DeleteCas(Key key, long expectedIndex) implements Conditional {
+  public record DeleteCas(Key key, long expectedIndex, String message) implements Conditional {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return done(context, new KvCommand.DeleteCas(key, expectedIndex));
+      return done(context, new KvCommand.DeleteCas(key, expectedIndex), message);
     }
   }
 
@@ -215,14 +226,17 @@ public final class KvWrites {
   /// Gives a key, or all keys with this prefix, the state of a point of the history.
   ///
   /// @param unchangedSince the index of a [RollbackPreview] that must still be true; 0 for none
-  public record Rollback(Key key, boolean recurse, HistoryPoint point, long unchangedSince)
+  public record Rollback(
+      Key key, boolean recurse, HistoryPoint point, long unchangedSince, String message)
       implements OfKey<HistoryOutcome.Restored> {
     @Override
     public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
       // Which checks come back is known only when the command is applied.
       boolean startsChecks = context.caller().authorizer().allows(Resource.NODE, Access.WRITE);
       return context
-          .propose(new HistoryCommand.Rollback(key, recurse, point, startsChecks, unchangedSince))
+          .propose(
+              new HistoryCommand.Rollback(key, recurse, point, startsChecks, unchangedSince),
+              ChangeMessage.storable(message, context.snapshot()))
           .thenApply(outcome ->
               switch (outcome) {
                 case HistoryOutcome.Restored restored -> restored;
@@ -268,7 +282,13 @@ public final class KvWrites {
   }
 
   private static CompletableFuture<Boolean> done(Context context, Command command) {
-    return context.propose(command).thenApply(KvWrites::isDone);
+    return done(context, command, "");
+  }
+
+  private static CompletableFuture<Boolean> done(Context context, Command command, String message) {
+    return context
+        .propose(command, ChangeMessage.storable(message, context.snapshot()))
+        .thenApply(KvWrites::isDone);
   }
 
   private static boolean isDone(Outcome outcome) {

@@ -36,10 +36,15 @@ public record PrefixHistory(Key prefix, int limit) implements Read<List<KeyVersi
       return snapshot.indexed(
           KvQueries.watch(snapshot, context.watches(), prefix),
           HistoryQueries.changesUnder(
-              snapshot,
-              prefix,
-              key -> caller.allows(Resource.KEY, Access.READ, key.encoded()),
-              limit));
+                  snapshot,
+                  prefix,
+                  key -> caller.allows(Resource.KEY, Access.READ, key.encoded()),
+                  limit)
+              .stream()
+              .map(it ->
+                  new KeyVersion(
+                      it.key(), it.created(), KvPermissions.visible(caller, it.version())))
+              .toList());
     } catch (HistoryUnavailableException e) {
       throw HistoryErrors.of(e.reason(), context.snapshot());
     }
@@ -47,6 +52,6 @@ public record PrefixHistory(Key prefix, int limit) implements Read<List<KeyVersi
 
   @Override
   public ResultFilter<List<KeyVersion>> filter() {
-    return KvPermissions.whileReading();
+    return KvPermissions.withAuthors(KvPermissions.whileReading());
   }
 }

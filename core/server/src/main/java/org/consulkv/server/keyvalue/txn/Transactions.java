@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.Author;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -72,15 +73,15 @@ public final class Transactions {
   /// Applies all operations or none. Operations that are denied or fail are part of the outcome;
   /// other failures are an [ApiException].
   ///
-  /// @param author returns the accessor of the caller's token, for the history
+  /// @param author identifies the caller, for the history
   public CompletableFuture<TxnOutcome> write(
-      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<String> author) {
+      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<Author> author) {
     return CommandProposer.untilOwnersHold(() -> propose(caller, transaction, id, author))
         .thenApply(Transactions::outcome);
   }
 
   private CompletableFuture<Outcome> propose(
-      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<String> author) {
+      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<Author> author) {
     var permissions = new TxnPermissions(caller, state.get(), probes);
     List<Failure> denied = permissions.denied(transaction);
     List<Failure> refused = denied.isEmpty() ? refused(transaction) : denied;

@@ -9,6 +9,7 @@ import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.keyvalue.kv.ChangeMessage;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -23,7 +24,13 @@ public final class TxnOperations {
   private TxnOperations() {}
 
   /// Applies all parts or none. One that only reads runs on any server, after a barrier.
-  public record Run(TxnCommand transaction) implements RetryableAction<TxnResult> {
+  ///
+  /// @param message the reason for its changes of keys, or empty
+  public record Run(TxnCommand transaction, String message) implements RetryableAction<TxnResult> {
+    public Run(TxnCommand transaction) {
+      this(transaction, "");
+    }
+
     @Override
     public boolean isQuery() {
       return transaction.readOnly();
@@ -82,7 +89,11 @@ public final class TxnOperations {
         outcome =
             transactions
                 .through(context.proposer())
-                .write(rules, transaction, caller.id(), caller::accessor);
+                .write(
+                    rules,
+                    transaction,
+                    caller.id(),
+                    context.author(ChangeMessage.storable(message, context.snapshot())));
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
           outcome = outcome.thenCompose(context::afterSettling);
         }

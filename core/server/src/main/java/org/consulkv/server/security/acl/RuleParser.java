@@ -48,7 +48,25 @@ public final class RuleParser {
   private final List<Rule> rules = new ArrayList<>();
   private final Map<Resource, Rule> unnamed = new EnumMap<>(Resource.class);
   private final List<IgnoredName> ignored = new ArrayList<>();
+  private final List<Wildcard> wildcards = new ArrayList<>();
   private long remainingNameChars;
+
+  /// A rule whose name contains a `*`, which matches only itself.
+  private record Wildcard(Resource resource, String name, int line) {
+    String warning() {
+      String start = name.substring(0, name.indexOf('*'));
+      return "line "
+          + line
+          + ": the * in "
+          + IgnoredName.shown(name)
+          + " is not a wildcard and matches only itself; "
+          + resource.word()
+          + PREFIX
+          + " "
+          + IgnoredName.shown(start)
+          + " covers all names that start with the text before it";
+    }
+  }
 
   private RuleParser(boolean legacy) {
     this.legacy = legacy;
@@ -76,7 +94,7 @@ public final class RuleParser {
   ///
   /// @throws ApiException as [#parse]
   public static List<String> ignoredNames(String text) {
-    return ignored(text).stream()
+    return afterReading(text).ignored.stream()
         .filter(ignored -> ignored.rule().isEmpty())
         .map(IgnoredName::name)
         .distinct()
@@ -84,22 +102,25 @@ public final class RuleParser {
   }
 
   /// Describes the first rules and fields that have no effect, each with its line and the valid
-  /// names, and counts the rest.
+  /// names, then those with a `*` that looks like a wildcard, and counts the rest.
   ///
   /// @throws ApiException as [#parse]
   public static List<String> warnings(String text) {
-    List<IgnoredName> ignored = ignored(text);
-    int rest = ignored.size() - MAX_WARNINGS;
+    RuleParser parser = afterReading(text);
+    int rest = parser.ignored.size() + parser.wildcards.size() - MAX_WARNINGS;
     return Stream.concat(
-            ignored.stream().limit(MAX_WARNINGS).map(IgnoredName::warning),
+            Stream.concat(
+                    parser.ignored.stream().map(IgnoredName::warning),
+                    parser.wildcards.stream().map(Wildcard::warning))
+                .limit(MAX_WARNINGS),
             rest > 0 ? Stream.of("further names without effect: " + rest) : Stream.empty())
         .toList();
   }
 
-  private static List<IgnoredName> ignored(String text) {
+  private static RuleParser afterReading(String text) {
     RuleParser parser = new RuleParser(false);
     var _ = parser.read(text);
-    return parser.ignored;
+    return parser;
   }
 
   /// Reads the rules of a token that was created before Consul 1.4: a rule for a name is for all
@@ -280,6 +301,9 @@ public final class RuleParser {
         access(resource, Ascii.lower(policy.value()))
             .orElseThrow(() -> invalid(word, policy, in(word, name), resource));
     rules.add(new Rule(resource, name, prefix, access));
+    if (name.contains("*")) {
+      wildcards.add(new Wildcard(resource, name, settings.line()));
+    }
     if (resource == Resource.SERVICE) {
       rules.add(
           new Rule(Resource.INTENTION, name, prefix, intentions(word, name, settings, access)));

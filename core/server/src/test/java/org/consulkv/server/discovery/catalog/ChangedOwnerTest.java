@@ -14,6 +14,7 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
@@ -167,7 +168,11 @@ class ChangedOwnerTest {
 
     assertThat(
             transactions
-                .write(WEB, new TxnCommand(List.of(delete)), CallerId.SYSTEM, () -> "")
+                .write(
+                    WEB,
+                    new TxnCommand(List.of(delete)),
+                    CallerId.SYSTEM,
+                    CommandProposer.NO_AUTHOR)
                 .join())
         .isEqualTo(
             new TxnOutcome.RolledBack(

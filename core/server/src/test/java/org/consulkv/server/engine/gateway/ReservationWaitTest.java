@@ -19,6 +19,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.keyvalue.kv.ChangeId;
@@ -79,7 +80,7 @@ class ReservationWaitTest {
   }
 
   private CompletableFuture<HistoryOutcome.Restored> rollBack() {
-    return node.run(new KvWrites.Rollback(TREE, true, point, 0));
+    return node.run(new KvWrites.Rollback(TREE, true, point, 0, ""));
   }
 
   private void finish() {
@@ -199,7 +200,7 @@ class ReservationWaitTest {
                 Authorizer.UNRESTRICTED,
                 new TxnCommand(List.of(operation)),
                 CallerId.SYSTEM,
-                () -> "");
+                CommandProposer.NO_AUTHOR);
     var free = node.write(new KvCommand.Lock(INSIDE, Bytes.EMPTY, 0, other));
     node.run(new SessionOperations.Destroy(holder)).join();
 

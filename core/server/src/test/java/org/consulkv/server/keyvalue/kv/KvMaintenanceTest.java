@@ -43,7 +43,7 @@ class KvMaintenanceTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl, true, null))
+            new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl, true, null, ""))
         .join();
   }
 
@@ -56,7 +56,7 @@ class KvMaintenanceTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl, true, null))
+            new KvWrites.Put(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl, true, null, ""))
         .join();
     Duration served = Duration.ofMillis(gen.below((int) ttl.toMillis()));
     first.time.advance(served);
@@ -211,7 +211,7 @@ class KvMaintenanceTest {
 
     node.server
         .gateway()
-        .execute(Envelope.ofSystem(), new KvWrites.Rollback(Key.of(""), true, point, 0))
+        .execute(Envelope.ofSystem(), new KvWrites.Rollback(Key.of(""), true, point, 0, ""))
         .join();
 
     node.time.advance(ttl.minusNanos(1));

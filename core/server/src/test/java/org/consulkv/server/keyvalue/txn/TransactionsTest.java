@@ -11,6 +11,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
@@ -96,7 +97,7 @@ class TransactionsTest {
             Authorizer.UNRESTRICTED,
             transactions.check(new TxnCommand(List.of(operations))),
             CallerId.SYSTEM,
-            () -> "")
+            CommandProposer.NO_AUTHOR)
         .join();
   }
 

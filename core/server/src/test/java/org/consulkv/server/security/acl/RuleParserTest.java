@@ -206,4 +206,20 @@ class RuleParserTest {
         .isInstanceOf(ApiException.class)
         .hasMessageContaining(message);
   }
+
+  @Test
+  void warnsOfAStarInAName() {
+    String rules = "operator = \"read\"\nkey_prefix \"teams/pay/*\" { policy = \"write\" }";
+
+    assertThat(RuleParser.warnings(rules))
+        .containsExactly(
+            "line 2: the * in \"teams/pay/*\" is not a wildcard and matches only itself; key_prefix"
+                + " \"teams/pay/\" covers all names that start with the text before it");
+    assertThat(RuleParser.ignoredNames(rules)).isEmpty();
+    assertThat(RuleParser.warnings("service \"*\" { policy = \"read\" }\n".repeat(20)))
+        .hasSize(9)
+        .first()
+        .asString()
+        .contains("service_prefix \"\"");
+  }
 }

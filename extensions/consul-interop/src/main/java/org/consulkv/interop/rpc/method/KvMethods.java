@@ -117,7 +117,7 @@ final class KvMethods {
       case "lock" -> put(call, new KvCommand.Lock(key, value, flags, session));
       case "unlock" -> put(call, new KvCommand.Unlock(key, value, flags, session));
       case "delete" -> call.run(new KvWrites.Delete(key, false));
-      case "delete-cas" -> call.run(new KvWrites.DeleteCas(key, index));
+      case "delete-cas" -> call.run(new KvWrites.DeleteCas(key, index, ""));
       case "delete-tree" -> call.run(new KvWrites.Delete(key, true));
       default -> throw call.unknown("Op");
     };

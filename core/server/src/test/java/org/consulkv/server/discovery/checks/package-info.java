@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.server.discovery.checks;
+
+import org.jspecify.annotations.NullMarked;
