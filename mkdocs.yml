@@ -72,6 +72,7 @@ nav:
       - Rate limits and overload: guides/rate-limits.md
   - Handle failures:
       - Troubleshooting: guides/doctor.md
+      - Activity log and alerts: guides/activity.md
       - Failover and degraded servers: guides/failover.md
       - Stale reads and outages: guides/outage.md
   - Look up:

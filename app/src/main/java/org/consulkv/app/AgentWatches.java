@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.Pipes;
 import org.consulkv.base.text.AddressFormat;
@@ -19,6 +21,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.client.Token;
+import org.consulkv.cli.watch.ActivityWatcher;
 import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.HttpHandler;
 import org.consulkv.cli.watch.ScriptHandler;
@@ -32,22 +35,26 @@ import org.consulkv.config.api.WatchConfig;
 import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the `watches` of the configuration. Each one is a client of the agent's HTTP API, like
 /// `consul watch`.
 ///
-/// Threading: thread-safe; a lock guards the list of running watches. Each watch has a virtual
+/// Threading: thread-safe; a lock guards the lists of running watches. Each watch has a virtual
 /// thread that waits for responses and runs the handler.
 final class AgentWatches implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
+  /// The watches that a reload starts again: those of all types but `activity`.
   private final List<Thread> running = new ArrayList<>();
+
+  private final List<ActivityWatch> activityWatches = new ArrayList<>();
 
   /// Reads the token files of a configuration's watches.
   ///
-  /// @return stops all watches and starts those of the configuration
+  /// @return replaces the running watches with those of the configuration
   /// @throws AgentException if a file cannot be read
   Runnable prepare(AgentConfig config) {
     Map<WatchConfig, String> tokens = new HashMap<>();
@@ -70,59 +77,140 @@ final class AgentWatches implements AutoCloseable {
   }
 
   private synchronized void replace(AgentConfig config, Map<WatchConfig, String> tokens) {
-    close();
-    if (config.watches().isEmpty()) {
-      return;
-    }
     Optional<String> address = address(config);
     if (address.isEmpty()) {
-      LOG.error("watches need an HTTP or HTTPS address, and this agent has none");
+      close();
+      if (!config.watches().isEmpty()) {
+        LOG.error("watches need an HTTP or HTTPS address, and this agent has none");
+      }
       return;
     }
+    stopRestartable();
+    List<WatchConfig> ofActivity = new ArrayList<>();
+    Function<WatchConfig, Client> clients =
+        watch -> client(watch, Objects.requireNonNull(tokens.get(watch)), address.get(), config);
     for (WatchConfig watch : config.watches()) {
-      String token = Objects.requireNonNull(tokens.get(watch));
-      running.add(
-          Thread.ofVirtual()
-              .name("watch-" + watch.type())
-              .start(() -> run(watch, token, address.get(), config)));
+      if (watch.type().equals(ActivityWatcher.TYPE)) {
+        ofActivity.add(watch);
+      } else {
+        running.add(start(watch, () -> run(watch, clients.apply(watch), config)));
+      }
     }
+    replaceActivityWatches(ofActivity, clients);
+  }
+
+  /// Continues each watch whose selection has not changed, so that a reload neither loses nor
+  /// repeats a row. One with a corrected handler gets the rows that the former has refused.
+  private void replaceActivityWatches(
+      List<WatchConfig> watches, Function<WatchConfig, Client> clients) {
+    List<ActivityWatch> former = new ArrayList<>(activityWatches);
+    activityWatches.clear();
+    List<WatchConfig> unmatched = new ArrayList<>(watches);
+    for (boolean needsSameHandler : List.of(true, false)) {
+      for (WatchConfig watch : List.copyOf(unmatched)) {
+        former.stream()
+            .filter(it -> it.selectsAs(watch))
+            .filter(it -> !needsSameHandler || it.config.handler().equals(watch.handler()))
+            .findFirst()
+            .ifPresent(it -> {
+              former.remove(it);
+              unmatched.remove(watch);
+              keep(watch, clients.apply(watch), it);
+            });
+      }
+    }
+    former.forEach(it -> it.thread.interrupt());
+    unmatched.forEach(watch -> keep(watch, clients.apply(watch), null));
+  }
+
+  /// @param former the watch to continue; null to start one
+  private void keep(WatchConfig watch, Client client, @Nullable ActivityWatch former) {
+    ActivityWatcher.Ends ends;
+    try {
+      ends = new ActivityWatcher.Ends(client, handler(watch));
+    } catch (ClientError e) {
+      logInvalidHandler(e);
+      if (former != null) {
+        former.thread.interrupt();
+      }
+      return;
+    }
+    if (former != null) {
+      former.ends.set(ends);
+      activityWatches.add(new ActivityWatch(watch, former.ends, former.thread));
+      return;
+    }
+    var current = new AtomicReference<>(ends);
+    var watcher =
+        new ActivityWatcher(
+            spec(watch), () -> Objects.requireNonNull(current.get()), RetryDelay.REAL, LOG::warn);
+    Thread thread =
+        start(watch, () -> watcher.run(() -> LOG.info("watch of the activity log started")));
+    activityWatches.add(new ActivityWatch(watch, current, thread));
+  }
+
+  private record ActivityWatch(
+      WatchConfig config, AtomicReference<ActivityWatcher.Ends> ends, Thread thread) {
+    boolean selectsAs(WatchConfig other) {
+      return spec(config).equals(spec(other)) && config.datacenter().equals(other.datacenter());
+    }
+  }
+
+  private interface Loop {
+    void run() throws InterruptedException;
+  }
+
+  private static Thread start(WatchConfig watch, Loop loop) {
+    return Thread.ofVirtual()
+        .name("watch-" + watch.type())
+        .start(() -> {
+          try {
+            loop.run();
+          } catch (ClientError e) {
+            logInvalidHandler(e);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the agent is stopping or reloaded its watches
+          }
+        });
+  }
+
+  private static void logInvalidHandler(ClientError error) {
+    LOG.atError().addKeyValue("error", error.text()).log("invalid URL of a watch handler");
   }
 
   /// Does not verify the certificate of the HTTPS listener: this process owns that socket, and the
   /// certificate need not name its address.
-  private static void run(WatchConfig watch, String token, String address, AgentConfig config) {
+  private static Client client(
+      WatchConfig watch, String token, String address, AgentConfig config) {
     TlsConfig https = config.https();
-    Client client =
-        new Client(
-            new ClientConfig(
-                address,
-                Token.of(token),
-                "",
-                false,
-                false,
-                "",
-                "",
-                https.certFile(),
-                https.keyFile(),
-                "",
-                watch.datacenter(),
-                "",
-                "",
-                watch.stale(),
-                Map.of())); // no proxy between an agent and itself
-    try {
-      WatchQuery query =
-          WatchQuery.of(spec(watch))
-              .storingIn(config.process().dataDir().orElseGet(TemporaryFile::directory));
-      if (watch.changes()) {
-        new ChangeWatcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
-      } else {
-        new Watcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
-      }
-    } catch (ClientError e) {
-      LOG.atError().addKeyValue("error", e.text()).log("invalid URL of a watch handler");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the agent is stopping or reloaded its watches
+    return new Client(
+        new ClientConfig(
+            address,
+            Token.of(token),
+            "",
+            false,
+            false,
+            "",
+            "",
+            https.certFile(),
+            https.keyFile(),
+            "",
+            watch.datacenter(),
+            "",
+            "",
+            watch.stale(),
+            Map.of())); // no proxy between an agent and itself
+  }
+
+  private static void run(WatchConfig watch, Client client, AgentConfig config)
+      throws InterruptedException {
+    WatchQuery query =
+        WatchQuery.of(spec(watch))
+            .storingIn(config.process().dataDir().orElseGet(TemporaryFile::directory));
+    if (watch.changes()) {
+      new ChangeWatcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
+    } else {
+      new Watcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
     }
   }
 
@@ -137,7 +225,9 @@ final class AgentWatches implements AutoCloseable {
         watch.passingOnly(),
         watch.state(),
         watch.name(),
-        watch.filter());
+        watch.filter(),
+        watch.node(),
+        watch.failuresOnly());
   }
 
   private static WatchHandler handler(WatchConfig watch) {
@@ -184,6 +274,12 @@ final class AgentWatches implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    stopRestartable();
+    activityWatches.forEach(it -> it.thread.interrupt());
+    activityWatches.clear();
+  }
+
+  private void stopRestartable() {
     running.forEach(Thread::interrupt);
     running.clear();
   }

@@ -2,6 +2,7 @@ package org.consulkv.cli;
 
 import org.consulkv.cli.acl.AclCommands;
 import org.consulkv.cli.acl.TranslateRules;
+import org.consulkv.cli.activity.Activity;
 import org.consulkv.cli.agent.AgentInfo;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.ForceLeave;
@@ -84,6 +85,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
   /// @param name one of [CommandTable#names] that is in no extension
   @Nullable Command create(String name) {
     return switch (name) {
+      case "activity" -> new Activity();
       case "force-leave" -> new ForceLeave();
       case "health" -> new Health();
       case "info" -> new AgentInfo();

@@ -38,6 +38,7 @@ final class CommandTable {
           "acl token read",
           "acl token update",
           "acl translate-rules",
+          "activity",
           "agent",
           "catalog datacenters",
           "catalog nodes",

@@ -20,6 +20,8 @@ public record WatchConfig(
     String state,
     String name,
     String filter,
+    String node,
+    boolean failuresOnly,
     String token,
     String tokenFile,
     String datacenter,

@@ -29,7 +29,8 @@ public final class WatchConfigBuilder {
           "event",
           "agent_service",
           "connect_roots",
-          "connect_leaf");
+          "connect_leaf",
+          "activity");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private WatchConfigBuilder() {}
@@ -62,15 +63,16 @@ public final class WatchConfigBuilder {
   private static boolean applies(String key, String type, boolean http) {
     return switch (key) {
       case "key" -> type.equals("key");
-      case "prefix" -> type.equals("keyprefix");
-      case "service" -> List.of("service", "checks", "connect_leaf").contains(type);
+      case "prefix" -> List.of("keyprefix", "activity").contains(type);
+      case "node", "failures" -> type.equals("activity");
+      case "service" -> List.of("service", "checks", "connect_leaf", "activity").contains(type);
       case "service_id" -> type.equals("agent_service");
       case "tag" -> type.equals("service");
       case "passingonly" -> List.of("service", "key", "keyprefix").contains(type);
       case "state" -> type.equals("checks");
       case "name" -> type.equals("event");
       case "filter" ->
-          List.of("keyprefix", "services", "nodes", "service", "checks").contains(type);
+          List.of("keyprefix", "services", "nodes", "service", "checks", "activity").contains(type);
       case "datacenter" -> !type.equals("agent_service");
       case "stale" -> !List.of("event", "agent_service", "connect_leaf").contains(type);
       case "args", "handler" -> !http;
@@ -110,6 +112,8 @@ public final class WatchConfigBuilder {
         block.text("state"),
         block.text("name"),
         block.text("filter"),
+        block.text("node"),
+        block.flag("failures"),
         block.text("token"),
         block.text("token_file"),
         block.text("datacenter"),

@@ -143,7 +143,8 @@ public final class Demo extends Command {
         .row(consul + " kv put app/color green", "# change a key")
         .row(kill + " web-1", "# crash an instance of the service")
         .row(consul + " health web", "# see its health check fail")
-        .row(kill + " leader", "# crash the leader, and see the failover");
+        .row(kill + " leader", "# crash the leader, and see the failover")
+        .row(consul + " activity", "# read what has happened, and when");
     return String.format(
         Locale.ROOT,
         """
@@ -154,7 +155,7 @@ public final class Demo extends Command {
           DNS            dig @%s -p %d web.service.consul SRV
           Logs and data  %s
 
-        Five things to try in a second terminal:
+        Six things to try in a second terminal:
 
         %s
 

@@ -60,7 +60,8 @@ public final class Health extends ClientCommand {
         with -watch, each list is one line.
 
         Without SERVICE, each key that has checks counts as the check key:NAME.
-        "consul kv health" has the details of keys.
+        "consul kv health" has the details of keys, and "consul activity" earlier
+        failures and their order.
         Standard error names what is below its health threshold, and what the removal
         brake keeps from being removed.
 

@@ -84,7 +84,19 @@ public final class KvWatch extends ClientCommand {
     }
     String prefix = KeyArgument.of(arguments);
     var spec =
-        new WatchSpec("keyprefix", "", "/" + prefix, "", "", List.of(), passing.isOn(), "", "", "");
+        new WatchSpec(
+            "keyprefix",
+            "",
+            "/" + prefix,
+            "",
+            "",
+            List.of(),
+            passing.isOn(),
+            "",
+            "",
+            "",
+            "",
+            false);
     Watcher.WatchHandler handler =
         (_, events) -> {
           apply(events, terminal);

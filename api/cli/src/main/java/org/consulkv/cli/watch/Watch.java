@@ -29,6 +29,8 @@ public final class Watch extends ClientCommand {
       flags.toggle("changes", "Delivers each change instead of all keys or instances");
   private final Flag url =
       flags.string("url", "URL", "Posts the JSON to this URL instead of running a program");
+  private final Flag failures =
+      flags.toggle("failures", "Delivers only failures, for the type activity");
   private final Flag filter =
       flags.string(
           "filter",
@@ -36,13 +38,15 @@ public final class Watch extends ClientCommand {
           "Lists only results that match, if the type's endpoint can filter");
   private final Flag key = flags.string("key", "KEY", "Key for the type key");
   private final Flag name = flags.string("name", "NAME", "Delivers only events with this name");
+  private final Flag node = flags.string("node", "NAME", "Node for the type activity");
   private final Flag passing =
       flags.toggle("passing", "Delivers only keys or instances whose checks all pass");
   private final Flag passingOnly =
       flags.string("passingonly", "BOOL", "If true, the same as -passing");
-  private final Flag prefix = flags.string("prefix", "PREFIX", "Prefix for the type keyprefix");
+  private final Flag prefix =
+      flags.string("prefix", "PREFIX", "Prefix for the types keyprefix and activity");
   private final Flag service =
-      flags.string("service", "NAME", "Service for the types service, checks and connect_leaf");
+      flags.string("service", "NAME", "Service for the types that accept one");
   private final Flag serviceId =
       flags.string("service_id", "ID", "Instance for the type agent_service");
   private final Flag shell =
@@ -91,11 +95,17 @@ public final class Watch extends ClientCommand {
           agent_service  one instance on this agent; needs -service_id
           connect_roots  the service CA's root certificates
           connect_leaf   the certificate of a service; needs -service
+          activity       new rows of "consul activity"; accepts -failures, -service,
+                         -node, -prefix
+
+        The type activity has no current data. PROGRAM gets each new row once and in
+        order, in lists of up to 100. Without PROGRAM and -url, each row is one line.
         """,
         "consul watch -type=key -key=app/color ./apply-color.sh",
         "consul watch -type=keyprefix -prefix=app/ -changes",
         "consul watch -type=service -service=web -passing -changes",
-        "consul watch -type=keyprefix -prefix=backends/ -passing ./reload-proxy.sh");
+        "consul watch -type=keyprefix -prefix=backends/ -passing ./reload-proxy.sh",
+        "consul watch -type=activity -failures ./send-alert.sh");
   }
 
   @Override
@@ -105,7 +115,8 @@ public final class Watch extends ClientCommand {
       terminal.hint("To print the changes of a key or folder: consul kv watch KEY");
       return status;
     }
-    WatchQuery query = WatchQuery.of(spec());
+    WatchSpec spec = spec();
+    WatchQuery query = isActivity() ? null : WatchQuery.of(spec);
     refuseFlagsOfOtherTypes();
     checkExtensions(arguments);
     requireAgent(client);
@@ -115,7 +126,14 @@ public final class Watch extends ClientCommand {
         interrupt.onInterrupt(script::stop);
       }
       WatchHandler warning = warningFirst(handler, client, terminal);
-      if (changes.isOn()) {
+      if (query == null) {
+        var ends = new ActivityWatcher.Ends(client, handler);
+        new ActivityWatcher(spec, () -> ends, RetryDelay.REAL, terminal::error)
+            .run(() -> {
+              terminal.error("Waiting for new activity. Press Ctrl-C to stop.");
+              warn(client, terminal);
+            });
+      } else if (changes.isOn()) {
         new ChangeWatcher(client, query, warning, RetryDelay.REAL, terminal::error).run();
       } else {
         new Watcher(client, query, warning, RetryDelay.REAL, terminal::error).run();
@@ -143,9 +161,7 @@ public final class Watch extends ClientCommand {
     return new WatchHandler() {
       @Override
       public boolean handle(String cursor, WatchResult result) {
-        recordUse(client);
-        noteHiddenResults(client, terminal);
-        warnAboutUnusedFlags(terminal);
+        warn(client, terminal);
         return handler.handle(cursor, result);
       }
 
@@ -154,6 +170,16 @@ public final class Watch extends ClientCommand {
         return handler.hasFailed();
       }
     };
+  }
+
+  private void warn(Client client, Terminal terminal) {
+    recordUse(client);
+    noteHiddenResults(client, terminal);
+    warnAboutUnusedFlags(terminal);
+  }
+
+  private boolean isActivity() {
+    return type.text().equals(ActivityWatcher.TYPE);
   }
 
   private WatchSpec spec() {
@@ -167,7 +193,9 @@ public final class Watch extends ClientCommand {
         isPassingOnly(),
         state.text(),
         name.text(),
-        filter.text());
+        filter.text(),
+        node.text(),
+        failures.isOn());
   }
 
   private boolean isPassingOnly() {
@@ -189,16 +217,21 @@ public final class Watch extends ClientCommand {
           case "event" -> List.of(name);
           case "agent_service" -> List.of(serviceId);
           case "connect_leaf" -> List.of(service);
+          case ActivityWatcher.TYPE -> List.of(service, node, prefix);
           default -> List.of();
         };
     List<String> invalid = new ArrayList<>();
-    for (Flag flag : List.of(key, name, passingOnly, prefix, service, serviceId, state, tag)) {
+    for (Flag flag :
+        List.of(key, name, node, passingOnly, prefix, service, serviceId, state, tag)) {
       if (!flag.text().isEmpty() && !supported.contains(flag)) {
         invalid.add(flag.name());
       }
     }
     if (passing.isOn() && !supported.contains(passingOnly)) {
       invalid.add(passing.name());
+    }
+    if (failures.isOn() && !isActivity()) {
+      invalid.add(failures.name());
     }
     if (!invalid.isEmpty()) {
       throw new CommandError("Invalid parameters: [" + String.join(" ", invalid) + "]");
@@ -225,7 +258,7 @@ public final class Watch extends ClientCommand {
           terminal.environment(),
           terminal::error);
     }
-    if (changes.isOn()) {
+    if (changes.isOn() || isActivity()) {
       return (_, events) -> {
         events.forEachObject(event -> terminal.print(JsonWriter.compact(event)));
         return true;

@@ -14,7 +14,9 @@ public record WatchSpec(
     boolean passingOnly,
     String state,
     String name,
-    String filter) {
+    String filter,
+    String node,
+    boolean failuresOnly) {
 
   public WatchSpec {
     tags = List.copyOf(tags);

@@ -51,7 +51,8 @@ class ChangeWatcherTest {
                 "",
                 false,
                 System.getenv()));
-    WatchSpec spec = new WatchSpec("keyprefix", "", "w/", "", "", List.of(), false, "", "", "");
+    WatchSpec spec =
+        new WatchSpec("keyprefix", "", "w/", "", "", List.of(), false, "", "", "", "", false);
     new ChangeWatcher(client, WatchQuery.of(spec), handler, _ -> {}, _ -> {}).run();
   }
 

@@ -42,6 +42,8 @@ import org.consulkv.faults.node.RandomDelays;
 /// - Blocking queries and streams wait ten minutes.
 /// - Each [Lookup] has a token of its own, so that it shares no cached view with another.
 ///
+/// After each fault, [ActivityChecker] compares the activity log with what the observers saw.
+///
 /// The seed chooses where the backends run, their actions and the targets of faults. Threads and
 /// time are real, so a replay may need several attempts.
 ///
@@ -60,6 +62,7 @@ public final class DiscoveryChecker implements AutoCloseable {
   private final Random random;
   private final Deployment deployment;
   private final Balancer balancer;
+  private final List<ActivityChecker> activity;
   private final Journal journal = new Journal();
   private final List<Instance> instances = new ArrayList<>();
   private final List<Observer> observers = new ArrayList<>();
@@ -84,6 +87,10 @@ public final class DiscoveryChecker implements AutoCloseable {
     random =
         new Random(new Random(seed).nextLong()); // the first numbers of similar seeds are close
     balancer = new Balancer(Reachability.of(deployment).readyAgents(), random.nextLong());
+    activity =
+        List.of(
+            new ActivityChecker(deployment.servers(), List.of(Subject.SERVICE, Subject.KEYS)),
+            new ActivityChecker(List.of(deployment.remote()), List.of(Subject.REMOTE_SERVICE)));
   }
 
   /// Starts the agents, backends and observers, and returns when all answers are right.
@@ -148,7 +155,8 @@ public final class DiscoveryChecker implements AutoCloseable {
                 () -> deployment.starts(agent),
                 aliased,
                 deployment,
-                violations::add);
+                violations::add,
+                (subject, reply) -> activity.forEach(it -> it.saw(subject, reply)));
         Stream.of(Subject.values())
             .filter(subject -> lookup.isAvailable(subject, agent))
             .forEach(subject -> start(new Observer(lookup, subject, agent, context)));
@@ -256,6 +264,10 @@ public final class DiscoveryChecker implements AutoCloseable {
     journal.addFault(fault + " has healed");
     change();
     judge();
+    activity.forEach(it -> violations.addAll(it.compare()));
+    if (!violations.isEmpty()) {
+      throw new AssertionError(report(List.of()));
+    }
   }
 
   /// Finds out which agents reach the leader, and leaves only those in the balancer.

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -76,12 +77,14 @@ final class Observer {
   /// @param agentStarts how often the agent was started
   /// @param instances whose alias checks the agent has
   /// @param violations receives the description of each answer that is never allowed
+  /// @param consistentReplies receives each listing of a consistent blocking query
   record Context(
       Supplier<String> token,
       IntSupplier agentStarts,
       List<Instance> instances,
       Deployment deployment,
-      Consumer<String> violations) {}
+      Consumer<String> violations,
+      BiConsumer<Subject, Answer.Reply> consistentReplies) {}
 
   Observer(Lookup lookup, Subject subject, Node agent, Context context) {
     this.lookup = lookup;
@@ -291,6 +294,9 @@ final class Observer {
     Sighting sighting = of(answer);
     if (sighting.ports().isEmpty()) {
       return Optional.of(sighting.details());
+    }
+    if (lookup == Lookup.CONSISTENT_BLOCKING_QUERY) {
+      context.consistentReplies().accept(subject, answer.reply());
     }
     advance(answer.reply().index(), sighting);
     return Optional.empty();

@@ -1,0 +1,55 @@
+package org.consulkv.cli.activity;
+
+import java.time.Duration;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Request;
+import org.jspecify.annotations.Nullable;
+
+/// A selection of rows of the activity log. An empty string selects any.
+///
+/// @param keyPrefix null for any row; the empty prefix selects the rows of all keys
+public record ActivityQuery(
+    String service, String node, @Nullable String keyPrefix, String filter, boolean failuresOnly) {
+  private static final Duration WAIT = Duration.ofMinutes(1);
+
+  /// Ends a request whose connection has died in silence.
+  static final Duration TIMEOUT = WAIT.plusSeconds(30);
+
+  public ActivityQuery {
+    if (keyPrefix != null && keyPrefix.startsWith("/")) {
+      keyPrefix = keyPrefix.substring(1);
+    }
+  }
+
+  /// Returns the request for the earliest rows.
+  public Request request(Client client, long limit) {
+    Request request =
+        client.withTimeout(TIMEOUT).get("/v1/activity").param("limit", Long.toString(limit));
+    request.paramIfGiven("service", service);
+    request.paramIfGiven("node", node);
+    request.paramIfGiven("filter", expression());
+    return keyPrefix == null ? request : request.param("key", keyPrefix);
+  }
+
+  /// Makes a request wait for a change.
+  ///
+  /// @param index that of the last response; empty to get a response at once
+  public static Request blocking(Request request, String index) {
+    return index.isEmpty()
+        ? request
+        : request.param("index", index).param("wait", WAIT.toSeconds() + "s");
+  }
+
+  private String expression() {
+    if (!failuresOnly) {
+      return filter;
+    }
+    return filter.isEmpty() ? "Failure == true" : "(" + filter + ") and Failure == true";
+  }
+
+  /// Whether the changes of keys belong between the rows. They have no service or node, are no
+  /// failures, and only a server can evaluate a filter.
+  boolean includesKeyChanges() {
+    return service.isEmpty() && node.isEmpty() && expression().isEmpty();
+  }
+}

@@ -1,0 +1,146 @@
+package org.consulkv.cli.activity;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.cli.json.JsonObject;
+
+/// Describes a row of the activity log in one sentence.
+public final class ActivityText {
+  private static final String AGENTLESS_NODE = "_agentless";
+
+  /// The keys that a sentence names if one write has changed many.
+  static final int NAMED_KEYS = 3;
+
+  /// Whatever could control a terminal, reorder its text or begin another line. Any program that is
+  /// checked can put that into a reason.
+  private static final Pattern SPACE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}]+");
+
+  private ActivityText() {}
+
+  /// Adds the sentence to the row as its field `Summary`, and returns the row.
+  public static JsonObject summarized(JsonObject row) {
+    return row.put("Summary", of(row));
+  }
+
+  static String of(JsonObject row) {
+    String reason = row.text("Kind").equals("leader") ? "" : row.text("Reason");
+    return oneLine(reason.isBlank() ? event(row) : event(row) + ": " + reason);
+  }
+
+  /// Describes the changes of keys that one write has made.
+  static String ofWrite(List<JsonObject> changes) {
+    JsonObject first = changes.getFirst();
+    boolean isUniform = changes.stream().allMatch(it -> it.text("To").equals(first.text("To")));
+    String keys =
+        changes.stream()
+            .limit(NAMED_KEYS)
+            .map(it -> it.text("Key"))
+            .collect(Collectors.joining(", ", " keys (", ", ...) were "));
+    String message = first.text("Reason").isEmpty() ? "" : ": " + first.text("Reason");
+    return oneLine(
+        changes.size() + keys + (isUniform ? first.text("To") : "changed") + by(first) + message);
+  }
+
+  private static String oneLine(String text) {
+    return SPACE.matcher(text).replaceAll(" ").strip();
+  }
+
+  private static String event(JsonObject row) {
+    String from = row.text("From");
+    String to = row.text("To");
+    String key = row.text("Key");
+    return switch (row.text("Kind")) {
+      case "check" -> check(row) + " " + change(row);
+      case "key" -> key(row);
+      case "maintenance" ->
+          owner(row, true) + (to.equals("on") ? " entered" : " left") + " maintenance mode";
+      case "instance", "node" -> owner(row, true) + " was " + to;
+      case "lock" -> "The lock on " + key + (row.isTrue("Failure") ? " was lost" : " was released");
+      case "leader" -> leader(row);
+      case "voters" ->
+          "The voting servers are " + to + (from.isEmpty() ? "" : " (before: " + from + ")");
+      case "restore" -> "A snapshot was restored";
+      case KeyChanges.KIND -> "Key " + key + " was " + to + by(row);
+      case ActivityPage.GAP -> "Rows may be missing, because the log was full, off or replaced";
+      default -> row.text("Kind") + " changed from \"" + from + "\" to \"" + to + "\"";
+    };
+  }
+
+  private static String key(JsonObject row) {
+    String key = row.text("Key");
+    if (!row.text("To").equals("removed")) {
+      return "Key " + key + " " + change(row);
+    }
+    return row.text("From").isEmpty()
+        ? "The checks of the keys " + key + "* were removed"
+        : "The check of key " + key + " " + change(row);
+  }
+
+  /// The usual check of an instance or node stands for its owner.
+  private static String check(JsonObject row) {
+    String id = row.text("CheckID");
+    boolean isUsual = id.equals("serfHealth") || id.equals("service:" + row.text("ServiceID"));
+    return isUsual && !row.text("To").equals("removed")
+        ? owner(row, true)
+        : "Check " + id + " of " + owner(row, false);
+  }
+
+  private static String owner(JsonObject row, boolean startsSentence) {
+    String node = row.text("Node");
+    String id = row.text("ServiceID");
+    String service = row.text("ServiceName");
+    if (id.isEmpty()) {
+      return (startsSentence ? "Node " : "node ") + node;
+    }
+    return (startsSentence ? "Instance " : "instance ")
+        + id
+        + (id.equals(service) ? "" : " of " + service)
+        + (node.equals(AGENTLESS_NODE) ? "" : " on " + node);
+  }
+
+  private static String change(JsonObject row) {
+    String from = row.text("From");
+    return switch (row.text("To")) {
+      case "critical" -> row.isTrue("Failure") ? "failed" : "became critical in maintenance mode";
+      case "warning" -> from.equals("critical") ? "improved to a warning" : "has a warning";
+      case "passing" -> from.equals("starting") ? "became healthy" : "recovered";
+      case "starting" -> "is starting";
+      case "removed" -> "was removed while its status was " + from;
+      default -> "became " + row.text("To");
+    };
+  }
+
+  private static String leader(JsonObject row) {
+    String from = row.text("From");
+    String to = row.text("To");
+    String elected =
+        to
+            + " became the leader"
+            + (from.isEmpty() ? "" : from.equals(to) ? " again" : " in place of " + from);
+    return leaderless(row)
+        .map(time -> elected + ", after " + rounded(time) + " without a leader")
+        .orElse(from.isEmpty() ? elected : elected + ", after an unknown time without a leader");
+  }
+
+  /// The time without a leader that this row has ended, if it is known.
+  static Optional<Duration> leaderless(JsonObject row) {
+    String text = row.text("Leaderless");
+    return text.isEmpty() ? Optional.empty() : Optional.of(GoDuration.parse(text));
+  }
+
+  private static String rounded(Duration time) {
+    return GoDuration.format(
+        time.toSeconds() == 0 ? time : Duration.ofSeconds(time.plusMillis(500).toSeconds()));
+  }
+
+  private static String by(JsonObject change) {
+    String accessor = change.text("AccessorID");
+    return accessor.isEmpty()
+        ? ""
+        : " by token " + accessor.substring(0, Math.min(8, accessor.length()));
+  }
+}

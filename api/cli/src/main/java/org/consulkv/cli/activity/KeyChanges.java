@@ -1,0 +1,141 @@
+package org.consulkv.cli.activity;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonObject;
+
+/// Reads the key history as rows like those of the activity log, without the values.
+///
+/// The history has no parameter for a time or an index: it lists the latest changes, newest first.
+/// So this class asks for a few, and for more only if those do not reach back far enough.
+///
+/// Threading: confined to one thread. Any thread may send the request of [#nextChange].
+final class KeyChanges {
+  static final String KIND = "value";
+
+  /// The limits of successive requests.
+  private static final List<Integer> LIMITS = List.of(20, 1000, 20_000);
+
+  private final Client client;
+  private final String path;
+  private final Notices notices;
+  private boolean isAvailable = true;
+
+  /// The index of the newest change that was read.
+  private long newest;
+
+  private String responseIndex = "";
+
+  /// Receives what the reader must know about changes that are not listed.
+  interface Notices {
+    void print(String line);
+  }
+
+  KeyChanges(Client client, String prefix, Notices notices) {
+    // A history that is empty or denied must not affect the hints about the activity log.
+    this.client = client.forHints().withTimeout(ActivityQuery.TIMEOUT);
+    this.path = "/v1/kv-history/" + PercentEncoding.key("/" + prefix);
+    this.notices = notices;
+  }
+
+  /// False once the history has turned out to be disabled or denied.
+  boolean isAvailable() {
+    return isAvailable;
+  }
+
+  /// Forgets the position, which means nothing in another cluster.
+  void restart() {
+    newest = 0;
+  }
+
+  /// Returns a request that waits until there may be something to read.
+  Request nextChange() {
+    return ActivityQuery.blocking(request(1), responseIndex);
+  }
+
+  private Request request(int limit) {
+    return client.get(path).param("recurse", "").param("limit", Integer.toString(limit));
+  }
+
+  /// Returns the latest changes in the range that no earlier call has passed, the oldest first.
+  List<JsonObject> read(TimeRange range, long limit) {
+    var scan = new Scan(range, limit);
+    for (int i = 0; i < LIMITS.size() && isAvailable && !scan.hasEnded; i++) {
+      scan = new Scan(range, limit);
+      try (Response response = request(LIMITS.get(i)).send()) {
+        scan.read(response, LIMITS.get(i));
+      }
+    }
+    if (isAvailable && (scan.isTruncated || !scan.hasEnded)) {
+      notices.print(
+          "Earlier changes of keys are left out, because there are too many. Select fewer with"
+              + " -key, or raise -limit.");
+    }
+    newest = scan.newestIndex;
+    scan.rows.sort(Comparator.comparingLong(row -> row.number("Index")));
+    return scan.rows;
+  }
+
+  /// One pass over a response.
+  private final class Scan {
+    private final TimeRange range;
+    private final long limit;
+    private final List<JsonObject> rows = new ArrayList<>();
+    private long newestIndex = newest;
+    private boolean isTruncated;
+
+    /// Whether a longer response would add no row.
+    private boolean hasEnded;
+
+    Scan(TimeRange range, long limit) {
+      this.range = range;
+      this.limit = limit;
+    }
+
+    void read(Response response, int requested) {
+      response.expect(200, 404, 400, 403);
+      responseIndex = response.header("X-Consul-Index");
+      if (response.status() == 400 || response.status() == 403) {
+        isAvailable = false;
+        notices.print(
+            "Changes of keys are not shown, because "
+                + (response.status() == 400
+                    ? "the servers do not have kv_history enabled."
+                    : "the token may not read their history."));
+      }
+      int count = 0;
+      while (response.status() == 200
+          && !hasEnded
+          && response.nextElement() instanceof JsonObject change) {
+        count++;
+        add(change);
+      }
+      hasEnded |= count < requested;
+    }
+
+    private void add(JsonObject change) {
+      long index = change.number("Index");
+      newestIndex = Math.max(newestIndex, index);
+      Instant time = change.has("Time") ? Instant.parse(change.text("Time")) : Instant.MIN;
+      if (index <= newest || time.isBefore(range.since())) {
+        hasEnded = true;
+      } else if (rows.size() == limit) {
+        hasEnded = true;
+        isTruncated = true;
+      } else if (!range.endsBefore(time)) {
+        rows.add(
+            ActivityPage.row(KIND, index, change.text("Time"))
+                .put("Key", change.text("Key"))
+                .put("To", change.text("Change"))
+                .put("Reason", change.text("Message"))
+                .put("AccessorID", change.text("AccessorID")));
+      }
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package org.consulkv.cli.watch;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.consulkv.cli.activity.ActivityPage;
+import org.consulkv.cli.activity.ActivityQuery;
+import org.consulkv.cli.activity.ActivityText;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
+
+/// Passes the new rows of the activity log to a handler, in order.
+///
+/// The only state is the last page that the handler has accepted. The log is the queue: whatever
+/// happens during an election, a slow handler or a failing one is read afterwards, from any server.
+/// A call gets a list of rows, so that a mass failure does not start a process for each check.
+///
+/// The watch begins at the end of the log. If it cannot read the log at first, because there is no
+/// leader or the log is off, it begins with the rows that are younger than itself.
+///
+/// Threading: confined to one thread.
+public final class ActivityWatcher {
+  /// The `type` of the watch.
+  public static final String TYPE = "activity";
+
+  private static final int ROWS_PER_CALL = 100;
+  private static final long MAX_RETRY_SECONDS = 30;
+
+  /// An outage ends by itself, and its alerts are urgent.
+  private static final long MAX_OUTAGE_RETRY_SECONDS = 2;
+
+  private final ActivityQuery query;
+  private final Supplier<Ends> ends;
+  private final RetryDelay delay;
+  private final Watcher.ErrorOutput errors;
+  private final long startNanos = System.nanoTime();
+
+  /// The last page that was handled; null until the log could be read.
+  private @Nullable ActivityPage handled;
+
+  /// Whether the first request has failed, and not all rows since then are handled.
+  private boolean startsLate;
+
+  /// The last error, until an attempt succeeds.
+  private String failure = "";
+
+  private long retrySeconds = 1;
+
+  /// The source and the destination of rows.
+  public record Ends(Client client, Watcher.WatchHandler handler) {}
+
+  /// @param ends asked before each use, so that a reload can replace them and keep the position
+  public ActivityWatcher(
+      WatchSpec spec, Supplier<Ends> ends, RetryDelay delay, Watcher.ErrorOutput errors) {
+    String prefix = spec.prefix().isEmpty() ? null : spec.prefix();
+    query =
+        new ActivityQuery(spec.service(), spec.node(), prefix, spec.filter(), spec.failuresOnly());
+    this.ends = ends;
+    this.delay = delay;
+    this.errors = errors;
+  }
+
+  /// Watches until the handler returns false or the thread is interrupted.
+  ///
+  /// @param onStart runs once, when the position is known from which no row will be missed
+  public void run(Runnable onStart) throws InterruptedException {
+    while (true) {
+      try {
+        boolean isFirst = handled == null;
+        ActivityPage page = ActivityPage.read(request(ends.get().client()));
+        boolean isPast = isFirst && !startsLate;
+        if (!isPast && !deliver(page.rowsAfter(handled), page.index())) {
+          return;
+        }
+        handled = page;
+        startsLate &= page.hasMore();
+        failure = "";
+        retrySeconds = 1;
+        if (isFirst) {
+          onStart.run();
+        }
+      } catch (ClientError e) {
+        retryLater(e);
+      } catch (IOException e) {
+        retryLater(Response.readError(e));
+      }
+    }
+  }
+
+  private Request request(Client client) {
+    if (handled == null && !startsLate) {
+      return query.request(client, 1).param("latest", "");
+    }
+    Request request = query.request(client, ROWS_PER_CALL);
+    long ageMillis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+    request.paramIf(startsLate, "since", ageMillis + "ms");
+    if (handled == null) {
+      return request;
+    }
+    // After a failure, the index may be that of another cluster.
+    boolean waits = !handled.hasMore() && failure.isEmpty();
+    return ActivityQuery.blocking(
+        request.param("after", Long.toString(handled.next())), waits ? handled.index() : "");
+  }
+
+  /// Returns whether the watch continues.
+  ///
+  /// @throws ClientError if the handler must get these rows again
+  private boolean deliver(List<JsonObject> rows, String index) throws IOException {
+    if (rows.isEmpty()) {
+      return true;
+    }
+    Watcher.WatchHandler handler = ends.get().handler();
+    try (var result = new WatchResult(TemporaryFile.directory())) {
+      result.write(JsonWriter.compact(rows.stream().map(ActivityText::summarized).toList()) + "\n");
+      boolean continues = handler.handle(index, result);
+      if (continues && handler.hasFailed()) {
+        throw new ClientError("the handler failed");
+      }
+      return continues;
+    }
+  }
+
+  private void retryLater(ClientError error) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    startsLate |= handled == null;
+    if (!error.text().equals(failure)) {
+      failure = error.text();
+      errors.print(
+          "[ERR] consul.watch: Watch (type: " + TYPE + ") errored: " + failure + ", will retry");
+    }
+    long limit = error.isTransient() ? MAX_OUTAGE_RETRY_SECONDS : MAX_RETRY_SECONDS;
+    delay.pause(Duration.ofSeconds(Math.min(retrySeconds, limit)));
+    retrySeconds = Math.min(2 * retrySeconds, MAX_RETRY_SECONDS);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.cli.activity;
+
+import org.jspecify.annotations.NullMarked;

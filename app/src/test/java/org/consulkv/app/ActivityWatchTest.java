@@ -1,0 +1,133 @@
+package org.consulkv.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The watch type `activity` in the configuration of a real agent.
+@Timeout(120)
+@ProcessTier
+class ActivityWatchTest {
+  private static final Pattern SUMMARY = Pattern.compile("\"Summary\":\"([^\"]*)\"");
+
+  @TempDir Path folder;
+  private int probes;
+
+  private String watch(String handler) {
+    return "watches = [{ type = \"activity\", failures = true, handler = \"cd %s; %s\" }]"
+        .formatted(folder, handler);
+  }
+
+  @Test
+  void alertsForACriticalKeyButNotForAStartOrADrain() throws IOException {
+    try (TestAgent agent = new TestAgent(watch("cat >> seen"))) {
+      awaitWatch(agent, "seen");
+
+      agent.put(
+          "/v1/agent/service/register",
+          "{\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\",\"CheckID\":\"c\"}}");
+      awaitHealth(agent, "\"Status\":\"critical\"");
+      agent.put("/v1/agent/check/pass/c", "");
+      awaitHealth(agent, "\"Status\":\"passing\"");
+      agent.put("/v1/agent/service/maintenance/web?enable=true", "");
+      awaitHealth(agent, "_service_maintenance");
+      agent.put("/v1/agent/check/fail/c?note=stopped", "");
+      awaitHealth(agent, "stopped");
+      agent.put("/v1/agent/service/deregister/web", "");
+      awaitHealth(agent, "200[]");
+      fail(agent, "last");
+
+      assertThat(awaitAlerts("seen", "last")).containsExactly("Key last failed: down");
+      assertThat(agent.consul("activity", "-service=web"))
+          .containsSubsequence(
+              "was registered",
+              "became healthy",
+              "entered maintenance mode",
+              "became critical in maintenance mode: stopped",
+              "was deregistered");
+    }
+  }
+
+  @Test
+  void aReloadNeitherRepeatsNorLosesARowWhileTheHandlerRuns() throws IOException {
+    String settings = watch("cat >> seen; while [ -e hold ]; do sleep 0.05; done");
+    try (TestAgent agent = new TestAgent(settings)) {
+      awaitWatch(agent, "seen");
+      fail(agent, "settled");
+      var _ = awaitAlerts("seen", "settled");
+      Path hold = Files.createFile(folder.resolve("hold"));
+      fail(agent, "a");
+      fail(agent, "b");
+
+      agent.reload(settings);
+      fail(agent, "c");
+      Files.delete(hold);
+
+      assertThat(awaitAlerts("seen", "c"))
+          .extracting(alert -> alert.split(" ", -1)[1])
+          .containsExactly("settled", "a", "b", "c");
+    }
+  }
+
+  @Test
+  void aCorrectedHandlerGetsTheRowsThatTheFormerHasRefused() throws IOException {
+    try (TestAgent agent = new TestAgent(watch("cat >> seen"))) {
+      awaitWatch(agent, "seen");
+      agent.reload(watch("cat >> refused; false"));
+      fail(agent, "a");
+      var _ = awaitAlerts("refused", "a");
+
+      agent.reload(watch("cat >> seen"));
+
+      assertThat(awaitAlerts("seen", "a")).containsExactly("Key a failed: down");
+    }
+  }
+
+  /// A watch starts in the background, and ignores earlier rows.
+  private void awaitWatch(TestAgent agent, String file) {
+    agent.awaitRegistered();
+    Await.until(() -> {
+      fail(agent, "probe" + probes++);
+      return read(file).contains("probe");
+    });
+  }
+
+  private static void fail(TestAgent agent, String key) {
+    agent.put("/v1/kv/" + key + "?check-ttl=1h", "");
+    agent.put("/v1/kv-heartbeat/" + key + "?status=critical&note=down", "");
+    Await.until(() -> agent.get("/v1/activity?key=" + key).contains("down"));
+  }
+
+  private static void awaitHealth(TestAgent agent, String part) {
+    Await.until(() -> agent.get("/v1/health/checks/web").replaceAll("\\s", "").contains(part));
+  }
+
+  private List<String> awaitAlerts(String file, String lastKey) {
+    Await.until(() -> read(file).contains("Key " + lastKey + " failed: down\""));
+    return SUMMARY
+        .matcher(read(file))
+        .results()
+        .map(match -> match.group(1))
+        .filter(alert -> !alert.contains("probe"))
+        .toList();
+  }
+
+  private String read(String name) {
+    try {
+      Path file = folder.resolve(name);
+      return Files.exists(file) ? Files.readString(file) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
