@@ -138,6 +138,9 @@ public final class ActivityText {
   }
 
   private static String by(JsonObject change) {
+    if (!change.text("Author").isEmpty()) {
+      return " by " + change.text("Author");
+    }
     String accessor = change.text("AccessorID");
     return accessor.isEmpty()
         ? ""

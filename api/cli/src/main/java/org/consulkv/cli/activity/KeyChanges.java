@@ -134,7 +134,8 @@ final class KeyChanges {
                 .put("Key", change.text("Key"))
                 .put("To", change.text("Change"))
                 .put("Reason", change.text("Message"))
-                .put("AccessorID", change.text("AccessorID")));
+                .put("AccessorID", change.text("AccessorID"))
+                .put("Author", change.text("Author")));
       }
     }
   }
