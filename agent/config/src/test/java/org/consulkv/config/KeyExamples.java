@@ -17,6 +17,7 @@ final class KeyExamples {
           Map.entry("addresses.dns", "\"127.0.0.9\""),
           Map.entry("addresses.http", "\"127.0.0.9\""),
           Map.entry("advertise_addr", "\"10.9.9.9\""),
+          Map.entry("activity.max_bytes", "2097152"),
           Map.entry("advertise_addr_ipv4", "\"10.9.9.9\""),
           Map.entry("advertise_addr_ipv6", "\"fd00::9\""),
           Map.entry("advertise_addr_wan", "\"10.9.9.9\""),

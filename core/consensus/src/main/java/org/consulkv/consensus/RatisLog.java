@@ -338,8 +338,8 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public Duration timeWithoutLeader(long term) {
-    return rpc.lastContact().silenceBefore(term);
+  public Duration timeWithoutLeader(long afterTerm, long term) {
+    return rpc.lastContact().silenceBetween(afterTerm, term);
   }
 
   @Override

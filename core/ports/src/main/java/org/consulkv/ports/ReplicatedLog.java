@@ -48,9 +48,11 @@ public interface ReplicatedLog<R> extends AutoCloseable {
     return status().lastContact();
   }
 
-  /// For how long this server had not heard from any leader when it first heard from that of a
-  /// term, or became it. Zero if that is unknown, as after a restart or for an earlier term.
-  default Duration timeWithoutLeader(long term) {
+  /// For how long this server has heard from no leader between those of two terms. Leaders in
+  /// between, which may have lasted for a moment only, do not start the count again.
+  ///
+  /// @return zero if that is unknown, as after a restart or for an earlier term.
+  default Duration timeWithoutLeader(long afterTerm, long term) {
     return Duration.ZERO;
   }
 

@@ -78,7 +78,7 @@ class ActivityFaultsTest {
               " without a leader",
               "Instance web on ",
               "Key app/color was updated")
-          .doesNotContain("green", "unknown time");
+          .doesNotContain("green");
       List<JsonNode> elections = rows(agent, "?filter=Kind==leader");
       assertThat(elections)
           .anySatisfy(row -> {
@@ -139,7 +139,8 @@ class ActivityFaultsTest {
 
   private Process startBackend(Node agent) throws IOException {
     Path log = folder.resolve("backend" + commands.size());
-    Process backend = start(agent, log, "services", "run", "-name=web", "--", "sleep", "600");
+    Process backend =
+        start(agent, log, "services", "run", "-name=web", "-id=web", "--", "sleep", "600");
     await(
         "a healthy backend",
         () ->

@@ -107,8 +107,8 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public Duration timeWithoutLeader(long term) {
-    return log.timeWithoutLeader(term);
+  public Duration timeWithoutLeader(long afterTerm, long term) {
+    return log.timeWithoutLeader(afterTerm, term);
   }
 
   @Override

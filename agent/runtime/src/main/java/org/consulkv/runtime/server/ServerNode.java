@@ -50,7 +50,9 @@ import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerLimits;
+import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.GaugeMetric;
@@ -177,7 +179,8 @@ public record ServerNode(
                   dependencies.timers(),
                   RatisLogConfig.maxElectionTimeout(config.raft().multiplier()));
               return new LogTasks(
-                  joinCluster(config, dependencies, log, server, servers, clusterRpc, rpcMethods),
+                  joinCluster(
+                      config, dependencies, log, store, server, servers, clusterRpc, rpcMethods),
                   dependencies
                       .identity()
                       .directory()
@@ -212,6 +215,7 @@ public record ServerNode(
       AgentConfig config,
       AgentDependencies dependencies,
       ServerLog log,
+      Store store,
       Server server,
       VerifiedServers servers,
       ClusterRpc clusterRpc,
@@ -221,13 +225,14 @@ public record ServerNode(
         rpcMethods,
         () -> {
           LogStatus status = log.rawStatus();
+          long recordedTerm = ActivityStatus.of(store.snapshot(), WatchSet.NONE).servers().term();
           return ServerReport.of(
               status,
               log.file().cluster(),
               vote.candidate(),
               config.role().bootstrapExpect(),
               server.capacity().measure(),
-              log.log().timeWithoutLeader(status.lastLogTerm()));
+              log.log().timeWithoutLeader(recordedTerm, status.lastLogTerm()));
         },
         vote,
         log.file(),

@@ -99,7 +99,8 @@ public final class ActivityMaintenance {
     if (raft.term() > 1 || raft.peers().size() > 1) {
       Servers servers = servers(raft, status.servers());
       if (!servers.equals(status.servers())) {
-        return timeWithoutLeader(raft, servers.hasLeaderOf(status.servers()))
+        return timeWithoutLeader(
+                raft, status.servers().term(), servers.hasLeaderOf(status.servers()))
             .thenCompose(
                 time -> propose(new ActivityCommand.RecordServers(servers, time.toMillis())));
       }
@@ -152,8 +153,9 @@ public final class ActivityMaintenance {
   /// because a server that was cut off has lacked a leader for longer than the cluster.
   ///
   /// @return zero if no server knows it
-  private CompletableFuture<Duration> timeWithoutLeader(LogStatus raft, boolean isRecorded) {
-    Duration own = log.timeWithoutLeader(raft.term());
+  private CompletableFuture<Duration> timeWithoutLeader(
+      LogStatus raft, long recordedTerm, boolean isRecorded) {
+    Duration own = log.timeWithoutLeader(recordedTerm, raft.term());
     if (isRecorded || own.isPositive()) {
       return CompletableFuture.completedFuture(own);
     }
