@@ -1,6 +1,7 @@
 // Runs all browser tests in one process. Those with large data come last, because it would slow down the others.
 import { after, before, describe } from "node:test";
 import { accessControlTests } from "./access-control.js";
+import { activityTests } from "./activity.js";
 import { agentlessTests } from "./agentless.js";
 import { clusterTests } from "./cluster.js";
 import { healthTests } from "./health.js";
@@ -21,6 +22,7 @@ describe("web interface", () => {
   after(stop);
   describe("on call", onCallTests);
   if (process.env.SMOKE_TEST) return;
+  describe("activity", activityTests);
   describe("health", healthTests);
   describe("instances and nodes", instanceTests);
   describe("keys", keyTests);

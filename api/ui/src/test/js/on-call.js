@@ -75,10 +75,10 @@ export function onCallTests() {
     const latest = page.getByRole("region", { name: "Latest changes" }).getByRole("listitem").first();
     const lane = page.getByRole("region", { name: "Last hour" }).locator("li", { hasText: "blip" });
     await register(agent, "ams-app-1", "blip", "blip", "critical", "timed out");
-    await see(latest, "blip failed a check");
+    await see(latest, "blip on ams-app-1 failed the check");
     await register(agent, "ams-app-1", "blip", "blip", "passing", "OK");
-    await see(latest, "blip recovered after");
-    assert.match(await lane.getByRole("img").getAttribute("aria-label"), /^critical until/);
+    await see(latest, "again after");
+    assert.match(await lane.getByRole("img").getAttribute("aria-label"), /^critical .*, until /);
   });
 
   browserTest("offers neither a shortened output to copy nor a shortened address as a link", async (page, test) => {

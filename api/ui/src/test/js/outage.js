@@ -11,6 +11,7 @@ import { anonymousTest, picture } from "./support/fixture.js";
 /** Pages with stored data, and a text of each. */
 const STORED = {
   overview: "1 of 3",
+  activity: "The cluster lost its leader",
   services: "1 of 3",
   "services/consul": "1 of 3 instances",
   nodes: "0 of 1",
@@ -133,5 +134,7 @@ export function outageTests() {
     await see(row(page, "server-3"), "unreachable");
     await see(field(page, "Cluster faults"), "A server has failed");
     await picture(page, "outage-over");
+    await page.goto(`${client.url}/ui/#/dc1/overview`);
+    await see(page, /became the leader after .+ without one/);
   });
 }

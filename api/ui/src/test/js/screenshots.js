@@ -8,10 +8,11 @@ import { launchBrowser, newProfile, see } from "./support/browser.js";
 import { addShop, range } from "./support/data.js";
 
 const MAIN_PAGES = [
-  ...["overview", "services", "instance", "connections"],
+  ...["overview", "activity", "services", "instance", "connections"],
   ...["keys", "editor", "history"],
   ...["servers", "agents", "metrics", "latency", "policy"],
 ];
+const SPREAD_MILLIS = 50 * 60_000;
 const TRAFFIC_SECONDS = 130;
 
 const reviewDirectory = process.argv[2];
@@ -51,7 +52,9 @@ for (const second of range(TRAFFIC_SECONDS)) {
 const browser = await launchBrowser();
 const page = await (await newProfile(browser, leader.url)).newPage();
 page.on("console", (message) => console.error(message.text(), message.location().url));
-await page.route(/internal\/ui\/health/, spreadOverAnHour);
+const { Rows } = await leader.json("activity");
+const changeTimes = [...new Set(Rows.filter(({ Kind }) => Kind === "check").map(({ Time }) => Date.parse(Time)))];
+await page.route(/v1\/(activity|kv-history\/|internal\/ui\/(folder-)?health)\?/, spreadOverAnHour);
 const variants = [
   ["light", "light", 1280],
   ["dark", "dark", 1280],
@@ -75,11 +78,14 @@ await rm(data, { recursive: true, maxRetries: 5 });
 async function spreadOverAnHour(route) {
   if (/index=[1-9]/.test(route.request().url())) return; // a blocking query stays open
   const response = await route.fetch();
-  const health = await response.json();
-  const times = [...new Set(health.Changes.map((change) => change.Time))].sort((a, b) => Date.parse(b) - Date.parse(a));
-  const moved = (time) => time && new Date(Date.now() - (times.indexOf(time) + 1 || 30) * 190_000).toISOString();
-  for (const change of health.Changes)
-    [change.Time, change.PreviousTime] = [change.Time, change.PreviousTime].map(moved);
-  for (const failure of health.Failures) failure.Since = moved(failure.Since);
-  await route.fulfill({ response, json: health });
+  const moved = (time) => {
+    const later = changeTimes.filter((it) => it >= Date.parse(time)).length;
+    return new Date(Date.now() - (later / (changeTimes.length + 1)) * SPREAD_MILLIS - 60_000).toISOString();
+  };
+  // The example changes its keys last. In the picture, that precedes the failures.
+  let minutes = 11;
+  const earlier = () => new Date(Date.now() - (minutes += 3) * 60_000).toISOString();
+  const isHistory = route.request().url().includes("kv-history");
+  const body = (await response.text()).replace(/(?<="(?:Time|Since)": ?")[^"]+/g, isHistory ? earlier : moved);
+  await route.fulfill({ response, body: body.replace(/(?<="CompleteSince": ?")\d{4}/, "2000") });
 }

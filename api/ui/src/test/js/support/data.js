@@ -96,6 +96,7 @@ export async function addShop(agent) {
   await agent.put("acl/binding-rule", { AuthMethod: "ci", BindType: "role", BindName: "developer" });
   return [
     ["overview", "overview", "connection refused"],
+    ["activity", "activity?service=payments", "Status over time"],
     ["services", "services", "inventory"],
     ["service", "services/checkout", "· for"],
     ["instance", "services/payments?node=lon-app-1&instance=payments-1", "Last changes"],

@@ -174,7 +174,6 @@ class BrowsingRoutesTest {
         .map(JsonNode::toString)
         .containsExactly("{\"Passing\":0,\"Warning\":1,\"Critical\":0,\"Maintenance\":0}");
     assertThat(health.path("Failures").findValuesAsText("Output")).containsExactly("web is slow");
-    assertThat(health.path("Changes").findValuesAsText("Output")).containsExactly("web is slow");
     assertThat(json(api.token(web), "health?stale").findValuesAsText("Name")).isEmpty();
   }
 }

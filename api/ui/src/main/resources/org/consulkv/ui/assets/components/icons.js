@@ -9,6 +9,8 @@ const PATHS = {
   degraded: "M12 2l10 10-10 10L2 12zM12 8v5M12 16h0",
   maintenance: `${CIRCLE}M10 9v6M14 9v6`,
   overview: "M2 12h5l3-8 4 16 3-8h5",
+  activity: "M3 6h9M16 6h5M3 12h3M10 12h11M3 18h12M19 18h2",
+  change: "M12 5l7 7-7 7-7-7z",
   services: "M12 3 4 7v10l8 4 8-4V7zM4 7l8 4 8-4M12 11v10",
   nodes: "M4 4h16v6H4zM4 14h16v6H4zM8 7h0M8 17h0",
   folder: "M3 5h6l2 3h10v11H3z",

@@ -39,6 +39,9 @@ export function dateTime(time) {
  */
 export const clock = (millis) => dateTime(millis).slice(11, 16);
 
+/** @param {number} millis */
+export const timeOfDay = (millis) => dateTime(millis).slice(11, 19);
+
 /** @param {string} time in the past, RFC 3339 */
 export const age = (time) => duration(Date.now() - Date.parse(time));
 
@@ -51,6 +54,26 @@ export function duration(millis) {
   if (hours === 0) return `${minutes} min`;
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} days`;
 }
+
+/**
+ * The length of an event, which is more precise than an age.
+ * @param {number} millis
+ */
+export function span(millis) {
+  if (millis < 1000) return `${Math.round(millis)} ms`;
+  const hasSeconds = millis >= MINUTE_MILLIS && millis < 10 * MINUTE_MILLIS;
+  return hasSeconds ? `${duration(millis)} ${duration(millis % MINUTE_MILLIS)}` : duration(millis);
+}
+
+/** @type {Record<string, number>} */
+const UNIT_MILLIS = { h: HOUR_MILLIS, m: MINUTE_MILLIS, s: 1000, ms: 1 };
+
+/** @param {string} text a duration of the API such as 1m30.5s; units below a millisecond count as 0 */
+export const durationMillis = (text) =>
+  [...text.matchAll(/([\d.]+)(ms|[hms])/g)].reduce(
+    (sum, [, amount, unit]) => sum + Number(amount) * UNIT_MILLIS[unit],
+    0,
+  );
 
 /** @param {string} text a duration of the API such as 1h0m0s, which becomes 1h */
 export const shortDuration = (text) => text.replace(/(?<=[hm])0[ms](?!s)/g, "");

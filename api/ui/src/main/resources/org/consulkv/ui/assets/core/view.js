@@ -13,10 +13,13 @@ export class View extends LitElement {
   busy = false;
   /** Why the last action failed. @type {unknown} */
   failure;
+  /** The interval at which a view with a time axis renders without a change; 0 for never. */
+  redrawMillis = 0;
 
   /** @type {Map<string, { id: string, token: string, live: Live<any> }>} */
   #watches = new Map();
   #watched = new Set();
+  #timer = 0;
   #onChange = () => this.requestUpdate();
 
   /** No shadow DOM: all views use the same style sheets. */
@@ -27,11 +30,13 @@ export class View extends LitElement {
   connectedCallback() {
     super.connectedCallback();
     changes.addEventListener("change", this.#onChange);
+    if (this.redrawMillis) this.#timer = setInterval(this.#onChange, this.redrawMillis);
   }
 
   disconnectedCallback() {
     super.disconnectedCallback();
     changes.removeEventListener("change", this.#onChange);
+    clearInterval(this.#timer);
     unsaved.delete(this);
     this.#watches.forEach(({ live }) => live.stop());
     this.#watches.clear();

@@ -33,11 +33,12 @@ export const hasChosenCondition = (row) => !param("status") || row.Condition ===
  * The number of rows in each condition. A click on one shows only those rows.
  * @param {string} label
  * @param {Row[]} rows
+ * @param {Partial<Record<Condition, number>>} others the numbers of further subjects
  */
-export function conditionCounts(label, rows) {
+export function conditionCounts(label, rows, others = {}) {
   /** @param {Condition} condition */
   const button = (condition) => {
-    const amount = rows.filter((row) => row.Condition === condition).length;
+    const amount = rows.filter((row) => row.Condition === condition).length + (others[condition] ?? 0);
     const isChosen = param("status") === condition;
     return html`<button
       class=${amount > 0 ? condition : "none"}

@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { activityButton } from "../activity/log.js";
 import { copyButton } from "../components/copy.js";
 import { filterField, pagedTable } from "../components/lists.js";
 import { tabs } from "../components/tabs.js";
@@ -68,7 +69,10 @@ export default class NodePage extends View {
         Checks: [...all, ...(byService.get(Service.ID) ?? [])],
       })),
     );
-    const actions = maintenanceButton(this, { node: node.Node, isOn: Boolean(maintenance) });
+    const actions = [
+      activityButton("node", node.Node),
+      maintenanceButton(this, { node: node.Node, isOn: Boolean(maintenance) }),
+    ];
     const Condition = nodeCondition({ Own: all, Instances: countsOf(rows), Failures: checks });
     const showsCause = worstOf(own) !== "passing" && param("tab") !== "checks";
     return html`

@@ -1,5 +1,6 @@
 import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { RecentActivity } from "../activity/recent.js";
 import { urgentFindings, watchFindings } from "../cluster/findings.js";
 import { filterField, pageOf, pager } from "../components/lists.js";
 import { empty, heading, loaded } from "../components/widgets.js";
@@ -8,7 +9,6 @@ import { link, param, route } from "../core/router.js";
 import { agent, cluster } from "../core/state.js";
 import { View } from "../core/view.js";
 import { mainCause, nodeSentence, serviceCauses, since } from "./causes.js";
-import { latestChanges, timeline } from "./changes.js";
 import { kindOf, notes, output } from "./checks.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
 import { furtherKeys, keyItem, watchKeys } from "./failing-keys.js";
@@ -25,26 +25,20 @@ const TIMELINE_STEP_MILLIS = 15_000;
 
 /** What is unhealthy, since when, and why. */
 export default class OverviewPage extends View {
-  #timer = 0;
-
-  connectedCallback() {
-    super.connectedCallback();
-    this.#timer = setInterval(() => this.requestUpdate(), TIMELINE_STEP_MILLIS);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    clearInterval(this.#timer);
-  }
+  redrawMillis = TIMELINE_STEP_MILLIS;
+  #recent = new RecentActivity();
 
   render() {
     const summary = watchSummary(this, false);
     const { Services = [], NodeCount = 0 } = summary.data ?? {};
-    const size = `${count(Services.length, "service")} on ${count(NodeCount, "node")} in ${route.datacenter}`;
-    const parts = { below: size, actions: filterField("Search names and output") };
     const keys = watchKeys(this);
+    const { Critical = 0, Warning = 0, Passing = 0 } = keys.data ?? {};
+    const checked = Critical + Warning + Passing;
+    const andKeys = checked > 0 ? ` and ${count(checked, "health-checked key")}` : "";
+    const size = `${count(Services.length, "service")} on ${count(NodeCount, "node")}${andKeys} in ${route.datacenter}`;
+    const parts = { below: size, actions: filterField("Search names and output") };
     /** @param {Summary} catalog */
-    const show = (catalog) => overview(catalog, keys);
+    const show = (catalog) => overview(catalog, keys, this.#recent.render(this, catalog.Failures, keys.data?.Keys));
     return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${urgentFindings(watchFindings(this))}
     ${thresholdNotice(this)} ${brakeNotice(this)} ${loaded(summary, show)}`;
   }
@@ -54,26 +48,19 @@ customElements.define("overview-page", OverviewPage);
 /**
  * @param {Summary} summary
  * @param {import("../core/live.js").Live<KeySummary>} keys
+ * @param {unknown} recent
  */
-function overview(summary, keys) {
+function overview(summary, keys, recent) {
   const failing = keys.data?.Keys ?? [];
   if (summary.NodeCount === 0 && failing.length === 0) return empty("No nodes or services", READ_CATALOG);
   const knowsAllKeys = keys.data !== undefined && !keys.data?.Next;
   const further = keys.data ? furtherKeys(keys.data) : nothing;
+  const keyCounts = { down: keys.data?.Critical, warning: keys.data?.Warning, healthy: keys.data?.Passing };
   return html`
-    ${conditionCounts("Services by status", summary.Services)}
+    ${conditionCounts("Services and keys by status", summary.Services, keyCounts)}
     <div class="overview">
       <section class="stack" aria-label="Problems">${problems(summary, failing, knowsAllKeys)} ${further}</section>
-      <div class="stack">
-        <section class="card" aria-labelledby="last-hour">
-          <h2 id="last-hour">Last hour</h2>
-          ${timeline(summary)}
-        </section>
-        <section class="card" aria-labelledby="latest-changes">
-          <h2 id="latest-changes">Latest changes</h2>
-          ${latestChanges(summary)}
-        </section>
-      </div>
+      <div class="stack">${recent}</div>
     </div>
   `;
 }
@@ -93,7 +80,9 @@ function problems({ Services, Nodes }, failingKeys, knowsAllKeys) {
   const isListed = (row) => status || search || row.Own.length > 0 || row.Condition === "down";
   const services = Services.filter((row) => isListed(row) && hasChosenCondition(row) && isFound(row));
   const nodes = status ? [] : Nodes.filter((node) => node.Own.length > 0 && isFound(node));
-  const keys = status ? [] : failingKeys.filter((key) => matches(search, [key.Key, key.Node, key.Output]));
+  /** @param {KeyRow} key */
+  const hasStatus = ({ Status }) => !status || status === (Status === "critical" ? "down" : "warning");
+  const keys = failingKeys.filter((key) => hasStatus(key) && matches(search, [key.Key, key.Node, key.Output]));
   /** @param {KeyRow} key */
   const keyRank = ({ Status }) => CONDITIONS.indexOf(Status === "critical" ? "degraded" : "warning") + 0.5;
   const items = [

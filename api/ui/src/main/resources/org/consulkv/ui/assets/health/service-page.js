@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { activityButton } from "../activity/log.js";
 import { filterField, pagedTable } from "../components/lists.js";
 import { tabs } from "../components/tabs.js";
 import { empty, heading, loaded } from "../components/widgets.js";
@@ -81,7 +82,7 @@ export default class ServicePage extends View {
     const own = rows.filter((row) => !isSidecar(row.Service) || row.Service.Service === this.path);
     const above = html`<a href=${link("services")}>Services</a>`;
     return html`
-      ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own), actions: dashboardLink(this.path) })}
+      ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own), actions: [activityButton("service", this.path), dashboardLink(this.path)] })}
       ${tabs([
         { id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) },
         {

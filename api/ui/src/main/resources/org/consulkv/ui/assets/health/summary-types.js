@@ -16,27 +16,11 @@
 /** @typedef {Row & { Address: string, Failures: Failure[], Affected: ServiceRow[] }} NodeRow */
 
 /**
- * @typedef {object} Change
- * @property {string} Node
- * @property {string} CheckID
- * @property {string} Name
- * @property {string} ServiceName
- * @property {string} ServiceID
- * @property {string} Status
- * @property {string} Output
- * @property {string} Time
- * @property {string} [Previous] the status before
- * @property {string} [PreviousTime] when that began
- */
-
-/**
  * @typedef {object} Summary
  * @property {NodeRow[]} Nodes all, or those with failing checks
  * @property {number} NodeCount of all nodes
  * @property {ServiceRow[]} Services
  * @property {Failure[]} Failures
- * @property {Change[]} Changes the latest first
- * @property {boolean} ChangesTruncated
  */
 
 export {};

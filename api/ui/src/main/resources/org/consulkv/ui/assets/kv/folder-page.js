@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { activityButton } from "../activity/log.js";
 import { icon } from "../components/icons.js";
 import { filterField, filterToggle, pageOffset, pager, table } from "../components/lists.js";
 import { tabs } from "../components/tabs.js";
@@ -35,7 +36,7 @@ export default class FolderPage extends View {
     return [
       heading(displayName(baseName(prefix)) || "Keys", {
         above: prefix && breadcrumbs(prefix),
-        actions: this.#actions(page.data?.Exists),
+        actions: [prefix ? activityButton("key", prefix) : nothing, this.#actions(page.data?.Exists)],
       }),
       tabs([
         { id: "keys", title: "Keys", show: () => this.#keys(page) },

@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { activityButton } from "../activity/log.js";
 import "../components/code-editor.js";
 import { download, toast } from "../components/dialog.js";
 import { detectLanguage, syntaxError, syntaxFindings } from "../components/syntax.js";
@@ -103,7 +104,7 @@ export default class KeyPage extends View {
     const title = heading(displayName(baseName(this.#key)), {
       above: breadcrumbs(this.#key),
       below: stored === null ? this.#absence() : stored && summary(stored),
-      actions: stored && this.#actions(stored, writable),
+      actions: [activityButton("key", this.#key), stored && this.#actions(stored, writable)],
     });
     if (this.#live && stored === undefined) return [title, loaded(this.#live, () => nothing)];
     return [

@@ -18,6 +18,13 @@ const loadAcl = (path) => (path ? import("../acl/entry-page.js") : import("../ac
 export const SECTIONS = [
   { id: "overview", title: "Overview", icon: "overview", shortcut: "o", load: async () => ({ default: OverviewPage }) },
   {
+    id: "activity",
+    title: "Activity",
+    icon: "activity",
+    shortcut: "a",
+    load: () => import("../activity/activity-page.js"),
+  },
+  {
     id: "services",
     title: "Services",
     icon: "services",

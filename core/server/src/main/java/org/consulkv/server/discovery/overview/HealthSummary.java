@@ -22,7 +22,6 @@ import org.consulkv.base.text.Excerpts;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.discovery.catalog.StatusHistoryJson;
-import org.consulkv.server.discovery.overview.LatestChanges.Change;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
@@ -43,8 +42,8 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.catalog.ServiceDigest;
 import org.consulkv.state.radix.WatchSet;
 
-/// All nodes, all services, the failing checks and the latest changes, in one pass over each table.
-/// Rows refer to each other by their positions.
+/// All nodes, all services and the failing checks, in one pass over each table. Rows refer to each
+/// other by their positions.
 ///
 /// A brief summary lists only the nodes with failing checks. It takes the numbers of instances from
 /// [ServiceDigest]s, and visits only instances that fail, are proxies or have some. For a caller
@@ -116,37 +115,16 @@ public final class HealthSummary {
               OMIT_EMPTY)
           .computed("Since", TIME, it -> StatusHistoryJson.time(it.sinceMillis()), OMIT_NULL);
 
-  private static final JsonMapping<Change> CHANGE =
-      JsonMapping.of(Change.class)
-          .field("Node", "check.node")
-          .field("CheckID", "check.id")
-          .field("Name", "check.name", EXCERPT)
-          .field("ServiceName", "check.serviceName")
-          .field("ServiceID", "check.serviceId")
-          .field("Status", "to.status")
-          .field("Output", "to.output")
-          .computed("Time", TIME, it -> StatusHistoryJson.time(it.to().timeMillis()))
-          .computed(
-              "Previous", TEXT, it -> it.from() == null ? null : it.from().status(), OMIT_NULL)
-          .computed(
-              "PreviousTime",
-              TIME,
-              it -> it.from() == null ? null : StatusHistoryJson.time(it.from().timeMillis()),
-              OMIT_NULL);
-
   public static final JsonMapping<HealthSummary> JSON =
       JsonMapping.of(HealthSummary.class)
           .computed("Nodes", NODE.list(), it -> List.copyOf(it.nodes.values()))
           .computed("NodeCount", INT32, it -> it.nodeCount)
           .computed("Services", SERVICE.list(), it -> List.copyOf(it.services.values()))
-          .computed("Failures", FAILURE.list(), it -> it.failing)
-          .computed("Changes", CHANGE.list(), it -> it.latest.changes())
-          .computed("ChangesTruncated", FLAG, it -> it.latest.truncated());
+          .computed("Failures", FAILURE.list(), it -> it.failing);
 
   private final Map<String, NodeRow> nodes = new LinkedHashMap<>();
   private final Map<String, ServiceRow> services = new LinkedHashMap<>();
   private final List<Failure> failing = new ArrayList<>();
-  private final LatestChanges latest;
   private final Authorizer caller;
   private final int nodeCount;
 
@@ -234,8 +212,6 @@ public final class HealthSummary {
     } else {
       addServices(state, state.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList());
     }
-    latest = LatestChanges.of(state, caller);
-    state.visit((long) ROW_WEIGHT * latest.changes().size());
   }
 
   private List<Node> readableNodes(Snapshot state) {

@@ -93,34 +93,7 @@ class HealthSummaryTest {
   }
 
   @Test
-  void listsFailuresAndRecoveriesButNoHealthyStart() {
-    Service web = Service.of("n", "web", "web", 1);
-    register(1000, web, Check.PASSING, "");
-    register(2000, web, Check.CRITICAL, "");
-    register(3000, web, Check.PASSING, "");
-
-    assertThat(LatestChanges.of(catalog.snapshot(), Authorizer.UNRESTRICTED).changes())
-        .extracting(change -> change.to().timeMillis())
-        .containsExactly(3000L, 2000L);
-    assertThat(summary(Authorizer.UNRESTRICTED))
-        .contains("\"Previous\":\"critical\",\"PreviousTime\":\"1970-01-01T00:00:02Z\"");
-  }
-
-  @Test
-  void keepsOnlyTheLatestChanges() {
-    for (int at = 1; at <= LatestChanges.LIMIT + 5; at++) {
-      assertThat(LatestChanges.of(catalog.snapshot(), Authorizer.UNRESTRICTED).truncated())
-          .isEqualTo(at > LatestChanges.LIMIT + 1);
-      register(at, Service.of("n", "s" + at, "s", 1), Check.WARNING, "");
-    }
-
-    var changes = LatestChanges.of(catalog.snapshot(), Authorizer.UNRESTRICTED).changes();
-    assertThat(changes).hasSize(LatestChanges.LIMIT);
-    assertThat(changes.getLast().to().timeMillis()).isEqualTo(6);
-  }
-
-  @Test
-  void hidesTheChangesAndSidecarsThatTheCallerMayNotRead() {
+  void hidesTheFailuresAndSidecarsThatTheCallerMayNotRead() {
     register(1, Service.of("n", "web", "web", 1), Check.WARNING, "visible");
     register(1, proxy("web", "web"), Check.CRITICAL, "secret");
 
@@ -195,7 +168,7 @@ class HealthSummaryTest {
 
   @Test
   @IntegrationTier
-  void aBriefSummaryVisitsNeitherHealthyInstancesNorOldChanges() {
+  void aBriefSummaryVisitsNoHealthyInstances() {
     int instances = 30_000;
     for (int at = 0; at < instances; at++) {
       register(1, Service.of("n" + at, "id", "s" + at % 10, 1), Check.PASSING, "");
@@ -210,7 +183,7 @@ class HealthSummaryTest {
     var summary = new HealthSummary(state, Authorizer.UNRESTRICTED, catalog.digests(), true);
 
     assertThat(new String(HealthSummary.JSON.bytes(summary), UTF_8))
-        .contains("\"NodeCount\":30000", "\"Passing\":3000", "\"ChangesTruncated\":true");
+        .contains("\"NodeCount\":30000", "\"Passing\":3000");
   }
 
   @Test

@@ -1,0 +1,321 @@
+// Replays the rows of the activity log into a lane for each subject, and a list of events.
+//
+// A lane has a track for each of its checks, one for maintenance mode, and one for its registration. A row ends the
+// open period of its track and begins the next. The first row of a track also reveals the state before it. A subject
+// that fails throughout has no row, so the failures of the present are added. Periods of different tracks overlap;
+// `worstPeriods` resolves that for the few lanes that are drawn.
+import { durationMillis } from "../core/format.js";
+import { isMaintenance, kindOf } from "../health/checks.js";
+import { completeSince } from "./log.js";
+
+/** @import { Log, Row } from "./log.js" */
+/** @import { KeyRow } from "../health/failing-keys.js" */
+/** @import { Failure } from "../health/types.js" */
+
+/** Times are milliseconds, and infinite at an open end. @typedef {{ state: string, from: number, to: number, label?: string }} Period */
+/** @typedef {{ time: number, shape: "change" | "failure" | "event", text: string }} Mark */
+/** @typedef {"cluster" | "change" | "node" | "instance" | "key" | "lock"} LaneKind */
+/** @typedef {import("../kv/history.js").Version & { Key: string, Change: string, Time: string }} KeyChange */
+
+/**
+ * @typedef {object} Lane
+ * @property {LaneKind} kind
+ * @property {string} name
+ * @property {string} node of an instance
+ * @property {string} service of an instance
+ * @property {Period[]} periods
+ * @property {Mark[]} marks
+ * @property {Map<string, Period>} tracks the last period of each
+ * @property {Lane} [host] the node of an instance, whose failures are also those of the instance
+ */
+
+/**
+ * @typedef {object} Entry an event in the list: a row, the change of a key, or the loss of the leader before a row
+ * @property {string} id
+ * @property {number} time
+ * @property {number} index
+ * @property {Row} [row]
+ * @property {KeyChange} [change]
+ * @property {boolean} [isLoss]
+ * @property {number} [lasted] how long the state before it lasted, if that is known
+ */
+
+/**
+ * @typedef {object} Sources
+ * @property {Log} log
+ * @property {Failure[]} failures the checks that fail now
+ * @property {KeyRow[]} keys those that fail now
+ * @property {KeyChange[]} changes
+ * @property {number} [leaderlessSince] while there is no leader
+ */
+
+/** The state that wins is first. A subject that is not registered has no other state. */
+const STATES = ["absent", "maintenance", "critical", "warning", "starting", "passing"];
+const REGISTRATION = "\0registration";
+const MAINTENANCE = "\0maintenance";
+const PRESENT = "\0present";
+
+/** @param {string} state */
+export const isFailing = (state) => state === "critical" || state === "warning";
+
+export class Timeline {
+  /** @type {Map<string, Lane>} */
+  #lanes = new Map();
+  /** The newest first. @type {Entry[]} */
+  entries = [];
+  /** The times for which rows may be missing: before the log is complete, and without a leader. @type {Period[]} */
+  unrecorded;
+
+  /** @param {Sources} sources */
+  constructor({ log, failures, keys, changes, leaderlessSince }) {
+    log.Rows.forEach((row) => this.#addRow(row));
+    const firstKnown = log.More || log.Gap ? Infinity : Date.parse(log.Rows[0]?.Time ?? "");
+    failures.forEach((check) => this.#addFailure(check, firstKnown));
+    for (const { Key, Status, Since } of keys) {
+      begin(this.#lane("key", Key), PRESENT, Status, Since ? Date.parse(Since) : -Infinity);
+    }
+    changes.forEach((change) => this.#addChange(change));
+    if (leaderlessSince) this.#addLoss("present", leaderlessSince, Infinity);
+    for (const lane of this.#lanes.values()) {
+      if (lane.kind === "instance") lane.host = this.#lanes.get(idOf("node", lane.node, ""));
+    }
+    const outages = this.#lanes.get(idOf("cluster", "Leader", ""))?.periods.filter((it) => isFailing(it.state)) ?? [];
+    this.unrecorded = [{ state: "critical", from: 0, to: completeSince(log) }, ...outages];
+    this.entries.sort((a, b) => a.time - b.time || a.index - b.index).reverse();
+  }
+
+  /**
+   * The lanes that have something to show in a range. Those that fail at its end are first, then those that have
+   * failed, then the others; among these, the one that changed last.
+   * @param {number} from
+   * @param {number} to
+   */
+  lanesIn(from, to) {
+    const ranked = [...this.#lanes.values()].map((lane) => {
+      let [rank, changed] = [0, -Infinity];
+      for (const period of lane.periods.filter((it) => it.to >= from && it.from <= to)) {
+        const weight = period.state === "critical" ? 3 : period.state === "warning" ? 2 : 0;
+        rank = Math.max(rank, weight && period.to > to ? weight + 2 : weight, period.state === "maintenance" ? 1 : 0);
+        changed = Math.max(changed, period.from);
+      }
+      for (const { time, shape } of lane.marks.filter((it) => it.time >= from && it.time <= to)) {
+        rank = Math.max(rank, shape === "failure" ? 3 : 0);
+        changed = Math.max(changed, time);
+      }
+      return { lane, rank, changed };
+    });
+    return ranked
+      .filter(({ rank, changed }) => rank > 0 || changed >= from)
+      .sort((a, b) => b.rank - a.rank || b.changed - a.changed || 0)
+      .map(({ lane, rank, changed }) => ({ ...lane, isTroubled: rank > 0, changed }));
+  }
+
+  /**
+   * @param {LaneKind} kind
+   * @param {string} name
+   */
+  #lane(kind, name, node = "", service = "") {
+    const id = idOf(kind, name, node, service);
+    /** @type {Lane} */
+    const lane = this.#lanes.get(id) ?? { kind, name, node, service, periods: [], marks: [], tracks: new Map() };
+    this.#lanes.set(id, lane);
+    return lane;
+  }
+
+  /** @param {{ Node: string, ServiceID?: string, ServiceName: string }} subject */
+  #laneOf({ Node, ServiceID, ServiceName }) {
+    return ServiceID ? this.#lane("instance", ServiceID, Node, ServiceName) : this.#lane("node", Node);
+  }
+
+  /** @param {Row} row */
+  #addRow(row) {
+    const time = Date.parse(row.Time);
+    const lasted = this.#apply(row, time);
+    this.entries.push({ id: `row ${row.ID}`, time, index: row.Index, row, lasted });
+  }
+
+  /**
+   * Returns how long the previous state lasted, if that is known.
+   * @param {Row} row
+   * @param {number} time
+   */
+  #apply(row, time) {
+    const { Kind, From, To, Key } = row;
+    switch (Kind) {
+      case "check":
+        return change(this.#laneOf(row), row.CheckID, From, To, time);
+      case "maintenance":
+        return change(this.#laneOf(row), MAINTENANCE, inMaintenance(From), inMaintenance(To), time);
+      case "instance":
+      case "node":
+        register(this.#laneOf(row), row, time);
+        return undefined;
+      case "key":
+        if (From || To !== "removed") {
+          return change(this.#lane("key", Key), "", From || "absent", To === "removed" ? "absent" : To, time);
+        }
+        for (const lane of this.#lanes.values()) {
+          if (lane.kind === "key" && lane.name.startsWith(Key)) begin(lane, "", "absent", time);
+        }
+        return undefined;
+      case "lock": {
+        const [shape, text] = row.Failure
+          ? /** @type {const} */ (["failure", "lost"])
+          : /** @type {const} */ (["event", "released"]);
+        this.#lane("lock", Key).marks.push({ time, shape, text });
+        return undefined;
+      }
+      case "leader":
+        return this.#addElection(row, time);
+      default:
+        this.#lane("cluster", "Leader").marks.push({
+          time,
+          shape: "event",
+          text: Kind === "voters" ? "voters changed" : "snapshot restored",
+        });
+        return undefined;
+    }
+  }
+
+  /**
+   * @param {Row} row
+   * @param {number} time
+   */
+  #addElection(row, time) {
+    const lane = this.#lane("cluster", "Leader");
+    const leaderless = row.From && row.Leaderless ? durationMillis(row.Leaderless) : undefined;
+    if (!lane.tracks.has("")) begin(lane, "", row.From ? "passing" : "absent", -Infinity, row.From);
+    if (leaderless) this.#addLoss(String(row.ID), time - leaderless, row.Index, row);
+    begin(lane, "", "passing", time, row.To);
+    return leaderless;
+  }
+
+  /**
+   * @param {string} id
+   * @param {number} time
+   * @param {number} index
+   * @param {Row} [row] the election that ended it
+   */
+  #addLoss(id, time, index, row) {
+    begin(this.#lane("cluster", "Leader"), "", "critical", time, "no leader");
+    this.entries.push({ id: `loss ${id}`, time, index, row, isLoss: true });
+  }
+
+  /**
+   * @param {Failure} check
+   * @param {number} firstKnown a critical check that has no row although it began after this is only starting
+   */
+  #addFailure(check, firstKnown) {
+    const lane = this.#laneOf(check);
+    const track = isMaintenance(check) ? MAINTENANCE : check.CheckID;
+    const since = check.Since ? Date.parse(check.Since) : -Infinity;
+    const isStarting = kindOf(check) === "critical" && since >= firstKnown;
+    if (!lane.tracks.has(track)) begin(lane, track, isStarting ? "starting" : kindOf(check), since);
+  }
+
+  /** @param {KeyChange} change */
+  #addChange(change) {
+    const time = Date.parse(change.Time);
+    this.#lane("change", change.Key).marks.push({ time, shape: "change", text: change.Change });
+    this.entries.push({ id: `change ${change.Index} ${change.Key}`, time, index: change.Index, change });
+  }
+}
+
+/** @type {(kind: LaneKind, name: string, node: string, service?: string) => string} */
+const idOf = (kind, name, node, service = "") => [kind, name, node, service].join("\0");
+
+/** @param {string} mode */
+const inMaintenance = (mode) => (mode === "on" ? "maintenance" : "passing");
+
+/** @type {(lane: Lane, track: string, state: string, from: number, label?: string) => void} */
+function begin(lane, track, state, from, label) {
+  const last = lane.tracks.get(track);
+  if (last) last.to = Math.min(last.to, from);
+  const period = { state, from, to: Infinity, label };
+  lane.tracks.set(track, period);
+  lane.periods.push(period);
+}
+
+/**
+ * Returns how long the previous state lasted, if that is known.
+ * @type {(lane: Lane, track: string, from: string, to: string, time: number) => number | undefined}
+ */
+function change(lane, track, from, to, time) {
+  const last = lane.tracks.get(track);
+  const isOpen = last?.to === Infinity;
+  if (isOpen && last.state === to) return undefined;
+  const registered = lane.tracks.get(REGISTRATION)?.from;
+  // A check starts when it is added, and only a registration says when that was.
+  const unknownStart = lane.kind === "key" ? "absent" : "passing";
+  const before = from === "starting" && registered === undefined ? unknownStart : from;
+  if (!isOpen && before) begin(lane, track, before, registered ?? -Infinity);
+  begin(lane, track, to, time);
+  return isOpen && last.state === from ? time - last.from : undefined;
+}
+
+/** @type {(lane: Lane, row: Row, time: number) => void} */
+function register(lane, { To, Reason }, time) {
+  const isRegistered = To === "registered";
+  // Only a critical check is given as a reason. It has no row if it failed before the range.
+  if (Reason && lane.periods.length === 0) begin(lane, PRESENT, "critical", -Infinity);
+  if (isRegistered && lane.periods.length === 0) begin(lane, REGISTRATION, "absent", -Infinity);
+  if (!isRegistered) {
+    lane.tracks.forEach((period) => (period.to = Math.min(period.to, time)));
+    lane.tracks.clear();
+  }
+  begin(lane, REGISTRATION, isRegistered ? "passing" : "absent", time);
+}
+
+/**
+ * The states of a lane within a range, without overlaps. It passes where nothing else is known.
+ * @param {Lane} lane
+ * @param {number} from
+ * @param {number} to
+ * @returns {Period[]}
+ */
+export function worstPeriods(lane, from, to) {
+  const inherited = lane.host?.periods.filter(({ state }) => isFailing(state) || state === "maintenance") ?? [];
+  const periods = [...lane.periods, ...inherited]
+    .filter((it) => STATES.includes(it.state) && it.to >= from && it.from <= to)
+    .map((it) => ({ ...it, from: Math.max(it.from, from), to: Math.min(it.to, to) }));
+  if (lane.kind === "cluster" || lane.marks.length > 0) return periods.filter(({ state }) => state !== "absent");
+  const edges = [...periods, { state: "passing", from, to }]
+    .flatMap(({ state, from, to }) => [
+      { time: from, state, step: 1 },
+      { time: Math.max(to, from + 1), state, step: -1 }, // a failure within one millisecond counts, too
+    ])
+    .sort((a, b) => a.time - b.time);
+  const open = Object.fromEntries(STATES.map((state) => [state, 0]));
+  /** @type {Period[]} */
+  const result = [];
+  edges.forEach((edge, at) => {
+    open[edge.state] += edge.step;
+    const end = edges[at + 1]?.time ?? edge.time;
+    if (end === edge.time) return;
+    const state = STATES.find((it) => open[it] > 0) ?? "absent";
+    const last = result.at(-1);
+    if (last?.state === state) last.to = end;
+    else result.push({ state, from: edge.time, to: end });
+  });
+  return result.filter(({ state }) => state !== "absent");
+}
+
+/**
+ * Returns a function that builds a timeline, and keeps it while its inputs are the same objects.
+ * @returns {(inputs: unknown[], sources: () => Sources) => Timeline}
+ */
+export function cachedTimeline() {
+  /** @type {{ inputs: unknown[], timeline: Timeline } | undefined} */
+  let last;
+  return (inputs, sources) => {
+    if (!last || last.inputs.some((input, at) => input !== inputs[at]))
+      last = { inputs, timeline: new Timeline(sources()) };
+    return last.timeline;
+  };
+}
+
+/**
+ * Since when the cluster has had no leader, to the second; undefined while it has one.
+ * @param {import("../core/live.js").Live<Log>} live
+ */
+export const leaderlessSince = ({ staleSince }) => staleSince && Math.round(staleSince / 1000) * 1000;
