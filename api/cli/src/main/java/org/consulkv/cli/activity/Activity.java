@@ -107,7 +107,8 @@ public final class Activity extends ClientCommand {
       var printer = new ActivityPrinter(terminal, now);
       String heading = rows.isEmpty() && !follow.isOn() ? "No activity " : "Activity ";
       terminal.print(heading + printer.describe(range, timeline.page()));
-      output = printer::print;
+      var busyKeys = new BusyKeys();
+      output = some -> printer.print(key.isSet() ? some : busyKeys.fold(some));
     }
     output.accept(rows);
     explainOmissions(timeline.page(), client, terminal);

@@ -65,6 +65,7 @@ public final class ActivityText {
           "The voting servers are " + to + (from.isEmpty() ? "" : " (before: " + from + ")");
       case "restore" -> "A snapshot was restored";
       case KeyChanges.KIND -> "Key " + key + " was " + to + by(row);
+      case BusyKeys.KIND -> "Key " + key + " changes often; -key=" + key + " lists each change";
       case ActivityPage.GAP -> "Rows may be missing, because the log was full, off or replaced";
       default -> row.text("Kind") + " changed from \"" + from + "\" to \"" + to + "\"";
     };

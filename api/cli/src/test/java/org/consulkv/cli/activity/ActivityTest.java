@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.command.Terminal;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +103,23 @@ class ActivityTest {
             03:21:00  4 keys (a, b, c, ...) were updated
             """);
     assertThat(err.toString(UTF_8)).isEmpty();
+  }
+
+  @Test
+  void printsOneLineForAKeyThatChangesAllTheTimeUnlessKeysAreSelected() {
+    String changes =
+        list(
+            IntStream.range(0, 12)
+                .mapToObj(i -> change(30 - i, i == 5 ? "a" : "counter"))
+                .toArray(String[]::new));
+    agent.on(HISTORY, 200, changes).otherwise(200, page(0, ""));
+
+    assertThat(run().lines().skip(1))
+        .containsExactly(
+            "03:19:00  Key counter changes often; -key=counter lists each change",
+            "03:25:00  Key a was updated");
+    out.reset();
+    assertThat(run("-key=/").lines().skip(1)).hasSize(12);
   }
 
   @Test
