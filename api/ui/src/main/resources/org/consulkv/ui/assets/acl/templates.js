@@ -45,6 +45,18 @@ const USES = [
     rule("key_prefix", "locks/web/", "write"),
     SESSIONS,
   ),
+  template(
+    "Registration",
+    "Only registers itself, and sends heartbeats",
+    '# Replace "web" with the name of the service.',
+    rule("service", "web", "write"),
+  ),
+  template(
+    "Worker",
+    "Creates its key, and sends heartbeats",
+    '# Replace "workers/" with the folder.',
+    rule("key_prefix", "workers/", "write"),
+  ),
   template("DNS", "Answers DNS queries", NODES, SERVICES),
   template("Monitoring", "Reads the metrics and logs of agents", AGENTS),
   template("Load balancer", "Watches services", NODES, SERVICES),
