@@ -56,6 +56,17 @@ export function activityTests() {
     assert.equal(await page.getByText("Instance payments").count(), 0);
   });
 
+  browserTest("lists a key that changes all the time once, unless it is selected", async (page, test) => {
+    await replaceLog(page, test, []);
+    for (const value of range(12)) await agent.put("kv/busy/counter", `${value}`);
+    test.after(() => agent.delete("kv/busy/counter"));
+    await visit(page, "activity");
+    await see(page, "It changes often");
+    assert.equal(await events(page).filter({ hasText: "busy/counter" }).count(), 1);
+    await visit(page, "activity?key=busy/");
+    await see(page, "12 events");
+  });
+
   browserTest("keeps the range and the selection in the address", async (page) => {
     await visit(page, "activity");
     await field(page, "Node").fill("fra-app-4");

@@ -36,7 +36,7 @@ class ServerWithoutDataTest {
       Pattern.compile(
           "/v1/(agent/(?!connect/ca).*|status/.*|event/list|(catalog|coordinate)/datacenters"
               + "|operator/(keyring|raft/(configuration|checksums)|vitals|consul-clients|top/callers)"
-              + "|internal/(doctor|faults|ui/agents))");
+              + "|internal/(agent-conflicts|doctor|faults|ui/agents))");
 
   @TempDir Path folder;
 

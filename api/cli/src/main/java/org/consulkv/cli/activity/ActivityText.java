@@ -19,6 +19,9 @@ public final class ActivityText {
   /// checked can put that into a reason.
   private static final Pattern SPACE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}]+");
 
+  /// Begins the reason of a leader's row, and tells a reader nothing.
+  private static final Pattern TERM = Pattern.compile("^term \\d+(; )?");
+
   private ActivityText() {}
 
   /// Adds the sentence to the row as its field `Summary`, and returns the row.
@@ -27,7 +30,10 @@ public final class ActivityText {
   }
 
   static String of(JsonObject row) {
-    String reason = row.text("Kind").equals("leader") ? "" : row.text("Reason");
+    String reason = row.text("Reason");
+    if (row.text("Kind").equals("leader")) {
+      reason = TERM.matcher(reason).replaceFirst("");
+    }
     return oneLine(reason.isBlank() ? event(row) : event(row) + ": " + reason);
   }
 

@@ -25,8 +25,7 @@ public final class ActivityApply {
       case ActivityCommand.Configure(var retention) -> edit(txn, log -> log.configure(retention));
       case ActivityCommand.Prune(long upToMillis, int limit) ->
           edit(txn, log -> log.prune(upToMillis, limit));
-      case ActivityCommand.RecordServers(Servers servers, long leaderlessMillis) ->
-          edit(txn, log -> recordServers(log, servers, leaderlessMillis));
+      case ActivityCommand.RecordServers servers -> edit(txn, log -> recordServers(log, servers));
     }
     return new Done();
   }
@@ -61,13 +60,17 @@ public final class ActivityApply {
     }
   }
 
-  private static void recordServers(ActivityLog log, Servers now, long leaderlessMillis) {
+  private static void recordServers(ActivityLog log, ActivityCommand.RecordServers command) {
+    Servers now = command.servers();
     Servers before = log.replace(now);
     if (!now.hasLeaderOf(before)) {
       var leader = Subject.of(Kind.LEADER, now.leader());
-      String reason = "term " + now.term();
+      String reason =
+          "term " + now.term() + (command.remark().isEmpty() ? "" : "; " + command.remark());
       log.append(
-          new Transition(leader, before.leader(), now.leader(), false, reason, leaderlessMillis));
+          new Transition(
+                  leader, before.leader(), now.leader(), false, "", command.leaderlessMillis())
+              .because(reason));
     }
     if (!now.voters().equals(before.voters())) {
       log.append(Transition.of(Subject.of(Kind.VOTERS, ""), before.voters(), now.voters()));

@@ -19,5 +19,11 @@ public sealed interface ActivityCommand extends Command {
   /// Adds a row for the leader and one for the voters, if they differ from the last.
   ///
   /// @param leaderlessMillis as in [Transition]
-  record RecordServers(Servers servers, long leaderlessMillis) implements ActivityCommand {}
+  /// @param remark added to the reason of the leader's row; may be empty
+  record RecordServers(Servers servers, long leaderlessMillis, String remark)
+      implements ActivityCommand {
+    public RecordServers(Servers servers, long leaderlessMillis) {
+      this(servers, leaderlessMillis, "");
+    }
+  }
 }

@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -58,11 +59,15 @@ final class RemoteCounter implements AutoCloseable {
       return send("PUT", "/v1/kv/" + key + "?cas=" + old.version(), next).startsWith("true");
     }
     String txn =
-        """
-        {"compare": [{"key": "%1$s", "target": "MOD", "mod_revision": %2$d}],
-         "success": [{"request_put": {"key": "%1$s", "value": "%3$s"}}]}
-        """
-            .formatted(Requests.base64(key), old.version(), Requests.base64(next));
+        String.format(
+            Locale.ROOT,
+            """
+            {"compare": [{"key": "%1$s", "target": "MOD", "mod_revision": %2$d}],
+             "success": [{"request_put": {"key": "%1$s", "value": "%3$s"}}]}
+            """,
+            Requests.base64(key),
+            old.version(),
+            Requests.base64(next));
     return send("POST", "/v3/kv/txn", txn).contains("\"succeeded\":true");
   }
 

@@ -84,7 +84,7 @@ class WaiterBoundsTest {
   /// The methods other than remote operations that have short, immediate responses, and those that
   /// only servers call.
   private static final String OTHER_METHODS =
-      "auto-encrypt.sign|keyring|load.callers|vitals.examine"
+      "auto-encrypt.sign|keyring|load.callers|vitals.examine|write.position"
           + "|(cluster|consul|raft|takeover)[.].*";
 
   private LoadedServer server;

@@ -25,6 +25,8 @@ import { cachedTimeline, leaderlessSince } from "./timeline.js";
 const ROWS = 10_000;
 /** Fewer than rows, because each comes with its value. */
 const KEY_CHANGES = 200;
+/** More changes of one key would hide everything else in the list. */
+const LISTED_CHANGES = 10;
 /** The strips of each group, and the services: if few have a problem, at most, and on a narrowed page. */
 const LANES = { least: 3, most: 6, narrowed: 50 };
 const STEP_MILLIS = 5000;
@@ -88,6 +90,7 @@ export default class ActivityPage extends View {
         failures: summary ? selectedFailures(summary) : [],
         keys: keys?.Keys.filter(isSelectedKey) ?? [],
         changes: history.data?.filter((/** @type {KeyChange} */ it) => it.Time) ?? [],
+        maxListedChanges: key ? Infinity : LISTED_CHANGES,
         leaderlessSince: lost,
       }));
       return activity(timeline, data, history);

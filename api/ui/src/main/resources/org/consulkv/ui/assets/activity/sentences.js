@@ -31,7 +31,8 @@ const after = (lasted) => (lasted === undefined ? "" : ` after ${span(lasted)}`)
  * @param {Entry} entry
  * @returns {Sentence}
  */
-export function sentence({ row, change, isLoss, lasted }) {
+export function sentence({ row, change, isBusy, isLoss, lasted }) {
+  if (change && isBusy) return { ...keyChange(change), detail: "It changes often. Enter the key to list each change." };
   if (change) return keyChange(change);
   if (isLoss || !row) {
     const text = html`The cluster lost its leader${row ? html` ${node(row.From)}` : ""}`;

@@ -36,6 +36,7 @@ import { completeSince } from "./log.js";
  * @property {number} index
  * @property {Row} [row]
  * @property {KeyChange} [change]
+ * @property {boolean} [isBusy] whether the change stands for many earlier ones of its key
  * @property {boolean} [isLoss]
  * @property {number} [lasted] how long the state before it lasted, if that is known
  */
@@ -45,7 +46,8 @@ import { completeSince } from "./log.js";
  * @property {Log} log
  * @property {Failure[]} failures the checks that fail now
  * @property {KeyRow[]} keys those that fail now
- * @property {KeyChange[]} changes
+ * @property {KeyChange[]} changes the newest first
+ * @property {number} [maxListedChanges] a key with more, such as a counter, gets one entry
  * @property {number} [leaderlessSince] while there is no leader
  */
 
@@ -67,14 +69,14 @@ export class Timeline {
   unrecorded;
 
   /** @param {Sources} sources */
-  constructor({ log, failures, keys, changes, leaderlessSince }) {
+  constructor({ log, failures, keys, changes, maxListedChanges = Infinity, leaderlessSince }) {
     log.Rows.forEach((row) => this.#addRow(row));
     const firstKnown = log.More || log.Gap ? Infinity : Date.parse(log.Rows[0]?.Time ?? "");
     failures.forEach((check) => this.#addFailure(check, firstKnown));
     for (const { Key, Status, Since } of keys) {
       begin(this.#lane("key", Key), PRESENT, Status, Since ? Date.parse(Since) : -Infinity);
     }
-    changes.forEach((change) => this.#addChange(change));
+    Map.groupBy(changes, (change) => change.Key).forEach((own) => this.#addChanges(own, maxListedChanges));
     if (leaderlessSince) this.#addLoss("present", leaderlessSince, Infinity);
     for (const lane of this.#lanes.values()) {
       if (lane.kind === "instance") lane.host = this.#lanes.get(idOf("node", lane.node, ""));
@@ -213,11 +215,18 @@ export class Timeline {
     if (!lane.tracks.has(track)) begin(lane, track, isStarting ? "starting" : kindOf(check), since);
   }
 
-  /** @param {KeyChange} change */
-  #addChange(change) {
-    const time = Date.parse(change.Time);
-    this.#lane("change", change.Key).marks.push({ time, shape: "change", text: change.Change });
-    this.entries.push({ id: `change ${change.Index} ${change.Key}`, time, index: change.Index, change });
+  /**
+   * @param {KeyChange[]} changes of one key, the newest first
+   * @param {number} maxListed
+   */
+  #addChanges(changes, maxListed) {
+    const isBusy = changes.length > maxListed;
+    changes.forEach((change, at) => {
+      const time = Date.parse(change.Time);
+      this.#lane("change", change.Key).marks.push({ time, shape: "change", text: change.Change });
+      if (isBusy && at > 0) return;
+      this.entries.push({ id: `change ${change.Index} ${change.Key}`, time, index: change.Index, change, isBusy });
+    });
   }
 }
 

@@ -5,8 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
@@ -41,6 +43,9 @@ public final class ActivityMaintenance {
 
   /// Rows outlive their age by this time, so that one command drops all of a minute.
   private static final Duration PRUNE_DELAY = Duration.ofMinutes(1);
+
+  /// A shorter time without a leader is explained by the loss of the former one.
+  private static final Duration MAX_FAILOVER = Duration.ofSeconds(3);
 
   private static final int BATCH = 2000;
 
@@ -99,10 +104,7 @@ public final class ActivityMaintenance {
     if (raft.term() > 1 || raft.peers().size() > 1) {
       Servers servers = servers(raft, status.servers());
       if (!servers.equals(status.servers())) {
-        return timeWithoutLeader(
-                raft, status.servers().term(), servers.hasLeaderOf(status.servers()))
-            .thenCompose(
-                time -> propose(new ActivityCommand.RecordServers(servers, time.toMillis())));
+        return describe(raft, status.servers(), servers).thenCompose(this::propose);
       }
     }
     long upToMillis = clock.nowMillis(retention.maxAge()) - retention.maxAge().toMillis();
@@ -149,34 +151,77 @@ public final class ActivityMaintenance {
         .findFirst();
   }
 
-  /// A leader that was restarted during the outage asks the others. The least answer counts,
-  /// because a server that was cut off has lacked a leader for longer than the cluster.
-  ///
-  /// @return zero if no server knows it
-  private CompletableFuture<Duration> timeWithoutLeader(
-      LogStatus raft, long recordedTerm, boolean isRecorded) {
-    Duration own = log.timeWithoutLeader(recordedTerm, raft.term());
-    if (isRecorded || own.isPositive()) {
-      return CompletableFuture.completedFuture(own);
+  /// After more than a failover, the leader asks the other voters. They may know how long the
+  /// outage has lasted if this server was restarted, and no other row says which servers were away.
+  private CompletableFuture<ActivityCommand> describe(
+      LogStatus raft, Servers recorded, Servers now) {
+    Duration own = log.timeWithoutLeader(recorded.term(), raft.term());
+    boolean isFailover = own.isPositive() && own.compareTo(MAX_FAILOVER) < 0;
+    if (isFailover || now.hasLeaderOf(recorded) || recorded.equals(Servers.NONE)) {
+      return CompletableFuture.completedFuture(
+          new ActivityCommand.RecordServers(now, own.toMillis()));
     }
-    List<CompletableFuture<Duration>> answers =
-        serversOfPool().stream()
-            .filter(server -> server.isAlive() && !server.id().equals(raft.id()))
-            .map(server ->
-                peers
-                    .calls
-                    .report(server)
-                    .thenApply(report ->
-                        report.lastTerm() == raft.term() ? report.leaderless() : Duration.ZERO)
-                    .exceptionally(
-                        _ -> Duration.ZERO)) // a server that does not answer knows nothing
+    List<ClusterMember> pool = serversOfPool();
+    List<CompletableFuture<Witness>> answers =
+        raft.peers().stream()
+            .filter(LogStatus.Peer::voter)
+            .map(peer ->
+                peer.id().equals(raft.id())
+                    ? CompletableFuture.completedFuture(new Witness(now.leader(), true, own))
+                    : ask(peer.id(), pool, raft.term()))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(_ ->
-            answers.stream()
-                .map(CompletableFuture::join)
-                .filter(Duration::isPositive)
-                .min(Duration::compareTo)
-                .orElse(Duration.ZERO));
+        .thenApply(_ -> summarize(now, answers.stream().map(CompletableFuture::join).toList()));
+  }
+
+  /// What a voter knows about an outage.
+  ///
+  /// @param hasAnswered false also if it has no entry of the new term yet
+  /// @param leaderless zero if it has not answered, or was restarted
+  private record Witness(String name, boolean hasAnswered, Duration leaderless) {}
+
+  private CompletableFuture<Witness> ask(String id, List<ClusterMember> pool, long term) {
+    var absent = new Witness(nameOf(id, pool).orElse(id), false, Duration.ZERO);
+    return pool.stream()
+        .filter(server -> server.isAlive() && server.id().equals(id))
+        .findFirst()
+        .map(server ->
+            peers
+                .calls
+                .report(server)
+                .thenApply(report ->
+                    report.lastTerm() == term
+                        ? new Witness(server.name(), true, report.leaderless())
+                        : absent)
+                .exceptionally(_ -> absent))
+        .orElseGet(() -> CompletableFuture.completedFuture(absent));
+  }
+
+  /// The least time counts, because a server that was cut off has lacked a leader for longer than
+  /// the cluster.
+  private static ActivityCommand summarize(Servers now, List<Witness> voters) {
+    Duration leaderless =
+        voters.stream()
+            .map(Witness::leaderless)
+            .filter(Duration::isPositive)
+            .min(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    String remark =
+        Stream.of(
+                names("restarted", voters, it -> it.hasAnswered && it.leaderless.isZero()),
+                names("not back yet", voters, it -> !it.hasAnswered))
+            .flatMap(Optional::stream)
+            .collect(Collectors.joining("; "));
+    return new ActivityCommand.RecordServers(now, leaderless.toMillis(), remark);
+  }
+
+  private static Optional<String> names(
+      String label, List<Witness> voters, Predicate<Witness> test) {
+    return voters.stream()
+        .filter(test)
+        .map(Witness::name)
+        .sorted()
+        .reduce((a, b) -> a + ", " + b)
+        .map(list -> label + ": " + list);
   }
 }

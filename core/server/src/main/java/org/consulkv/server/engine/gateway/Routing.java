@@ -110,9 +110,14 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
         request.placement() == Placement.HEALTHY_SERVER
             || (request instanceof Request query && query.operation().isQuery());
     boolean isUnusable = failure instanceof UnusableStateException || replica.prefersLeader();
-    return isRead && isUnusable && !replica.leads()
-        ? Destination.LEADER_FOR_READ
-        : Destination.HERE;
+    if (!isRead || !isUnusable) {
+      return Destination.HERE;
+    }
+    if (!replica.leads()) {
+      return Destination.LEADER_FOR_READ;
+    }
+    // It has become the leader since it refused the read.
+    return replica.hasValidState() ? Destination.NEXT_LEADER : Destination.HERE;
   }
 
   /// Whether the primary datacenter must run an operation. Without a [Forward] it runs here, and
