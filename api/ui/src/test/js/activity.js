@@ -59,7 +59,7 @@ export function activityTests() {
   browserTest("lists a key that changes all the time once, unless it is selected", async (page, test) => {
     await replaceLog(page, test, []);
     for (const value of range(12)) await agent.put("kv/busy/counter", `${value}`);
-    test.after(() => agent.delete("kv/busy/counter"));
+    test.after(() => agent.call("DELETE", "kv/busy/counter"));
     await visit(page, "activity");
     await see(page, "It changes often");
     assert.equal(await events(page).filter({ hasText: "busy/counter" }).count(), 1);

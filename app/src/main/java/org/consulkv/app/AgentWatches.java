@@ -144,9 +144,17 @@ final class AgentWatches implements AutoCloseable {
     var watcher =
         new ActivityWatcher(
             spec(watch), () -> Objects.requireNonNull(current.get()), RetryDelay.REAL, LOG::warn);
-    Thread thread =
-        start(watch, () -> watcher.run(() -> LOG.info("watch of the activity log started")));
+    Thread thread = start(watch, () -> watcher.run(() -> logStart(client)));
     activityWatches.add(new ActivityWatch(watch, current, thread));
+  }
+
+  private static void logStart(Client client) {
+    LOG.info("watch of the activity log started");
+    if (client.usage().hasHiddenResults()) {
+      LOG.warn(
+          "ACLs hide rows from the watch of the activity log; give it a token that may read what it"
+              + " should report");
+    }
   }
 
   private record ActivityWatch(

@@ -94,8 +94,8 @@ public final class CheckRunners implements AutoCloseable {
   /// Starts a check, and stops the one with the same id. The definition must be valid, see
   /// [CheckDefinition#fault]. Its initial status is not reported.
   ///
-  /// An equal definition continues the grace period of the old one. Otherwise, a program that
-  /// repeats its registration would hide failures forever.
+  /// An equal definition continues the grace period of the old one, also with another token.
+  /// Otherwise, a program that repeats its registration would hide failures forever.
   public void start(CheckDefinition check) {
     start(check, PeriodicCheck.interval(check));
   }
@@ -117,7 +117,7 @@ public final class CheckRunners implements AutoCloseable {
     FoldedName id = FoldedName.of(check.id());
     Started old = running.get(id);
     GracePeriod grace =
-        old != null && old.check().equals(check)
+        old != null && old.check().definesSameCheck(check)
             ? old.grace()
             : new GracePeriod(check.gracePeriod(), clock);
     RunningCheck started = runner(check, grace, within);

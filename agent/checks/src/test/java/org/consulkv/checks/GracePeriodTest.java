@@ -79,7 +79,7 @@ class GracePeriodTest {
   void startsAgainOnlyForAnotherDefinition() {
     probers.setResults(CRITICAL, CRITICAL, CRITICAL, CRITICAL);
     for (int i = 0; i < 3; i++) {
-      runners.start(periodic().build());
+      runners.start(periodic().build().withDefaultToken("rotated " + i));
       time.advance(ofSeconds(10));
     }
     runners.start(periodic().tcp("127.0.0.1:81").build());

@@ -173,6 +173,38 @@ class ActivityRoutesTest {
   }
 
   @Test
+  void theNamesOfKeysNeedTheListPermissionIfItIsEnabled() throws IOException {
+    try (RunningApi strict = RunningApi.secured("acl { enable_key_list_policy = true }")) {
+      strict.send(
+          MANAGEMENT,
+          "PUT",
+          "/v1/catalog/register",
+          "{\"Node\": \"a\", \"Address\": \"10.0.0.1\"}");
+      String session =
+          StreamClient.JSON
+              .readTree(
+                  strict
+                      .send(
+                          MANAGEMENT,
+                          "PUT",
+                          "/v1/session/create",
+                          "{\"Node\": \"a\", \"NodeChecks\": []}")
+                      .text())
+              .path("ID")
+              .asText();
+      strict.send(MANAGEMENT, "PUT", "/v1/kv/locks/a?acquire=" + session, "");
+      strict.send(MANAGEMENT, "PUT", "/v1/session/destroy/" + session, "");
+      String reader = strict.token("key_prefix \"\" { policy = \"read\" }");
+      String lister = strict.token("key_prefix \"\" { policy = \"list\" }");
+
+      assertThat(strict.send(reader, "GET", "/v1/activity", "").text()).doesNotContain("locks/a");
+      assertThat(strict.send(reader, "GET", "/v1/activity?key=locks/a", "").text())
+          .contains("locks/a");
+      assertThat(strict.send(lister, "GET", "/v1/activity", "").text()).contains("locks/a");
+    }
+  }
+
+  @Test
   void reportsAGapOnlyToReadersThatMissRows() throws IOException {
     report("a", "web", "passing");
     long seen = page(MANAGEMENT, "").path("Next").asLong();
@@ -226,7 +258,8 @@ class ActivityRoutesTest {
     }
     report("a", "web", "passing");
 
-    try (var stream = new StreamClient(api.client(), target, NDJSON, "Last-Event-ID: " + id)) {
+    try (var stream =
+        new StreamClient(api.client(), target + "&since=1ms", NDJSON, "Last-Event-ID: " + id)) {
       assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("passing");
     }
     api.server.writes().propose(new ActivityCommand.Prune(Long.MAX_VALUE, 1000)).join();

@@ -75,7 +75,8 @@ class ActivityFaultsTest {
               "Key app/color was created",
               "Instance web on " + agent.settings().name() + " failed: ",
               name + " became the leader again, after ",
-              " without a leader: restarted: ",
+              " without a leader",
+              ": restarted: ",
               "Instance web on ",
               "Key app/color was updated")
           .doesNotContain("green");

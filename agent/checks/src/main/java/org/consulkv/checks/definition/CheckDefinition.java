@@ -85,6 +85,11 @@ public record CheckDefinition(
     return token.isEmpty() ? copy(id, name, serviceId, fallback) : this;
   }
 
+  /// Whether the definitions differ at most in their tokens.
+  public boolean definesSameCheck(CheckDefinition other) {
+    return copy(id, name, serviceId, other.token).equals(other);
+  }
+
   public CheckDefinition withIdentity(String newId, String newName, String newServiceId) {
     return copy(newId, newName, newServiceId, token);
   }

@@ -7,9 +7,9 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.limits.rate.LogThrottle;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.DiscardedOutput;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.LoggedOutput;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.ports.Timers;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ public final class ResultReporter {
   }
 
   void report(CheckDefinition check, CheckStatus status, String output) {
-    String kept = discardOutput && !PresenceOutput.matches(output) ? "" : output;
+    String kept = discardOutput ? DiscardedOutput.of(output) : output;
     var result =
         new Logged(status, status == CheckStatus.CRITICAL && StartingOutput.matches(output));
     if (!result.equals(lastStatuses.put(FoldedName.of(check.id()), result))

@@ -28,6 +28,7 @@ import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.PendingChecks;
 import org.jspecify.annotations.Nullable;
 
 /// The services and checks of this agent in memory, and which of them differ from the catalog. As
@@ -231,7 +232,9 @@ public final class LocalState implements CheckListener {
 
     if (definition != null
         && definition.gracePeriod().isPositive()
-        && (old == null || !definition.equals(old.definition()))) {
+        && (old == null
+            || old.definition() == null
+            || !definition.definesSameCheck(old.definition()))) {
       // The time until the deregistration starts when the grace period ends.
       criticalSinceNanos.put(check.id(), clock.nanos() + definition.gracePeriod().toNanos());
     }
@@ -329,12 +332,11 @@ public final class LocalState implements CheckListener {
       if (old == null || old.definition() != definition) {
         return;
       }
-      if (status != null) {
-        withResult.add(id);
-      }
+      boolean isFirstResult = status != null && withResult.add(id);
       String newStatus = status == null ? old.check().status() : status.text();
       boolean sameStatus = old.check().status().equals(newStatus);
-      if (sameStatus && old.check().output().equals(output)) {
+      boolean failsInSilence = isFirstResult && PendingChecks.isAmbiguous(old.check());
+      if (sameStatus && old.check().output().equals(output) && !failsInSilence) {
         return;
       }
       LocalCheck check = old.with(newStatus, output);
@@ -445,7 +447,7 @@ public final class LocalState implements CheckListener {
   }
 
   private SyncPlan plan() {
-    return new SyncPlan(node, services, checks, unsynced, unlisted, tokens);
+    return new SyncPlan(node, services, checks, withResult, unsynced, unlisted, tokens);
   }
 
   /// Records that a step is about to be sent.

@@ -19,6 +19,7 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.PendingChecks;
 
 /// Combines unsynced items to changes of the catalog: a service with its checks, the checks of the
 /// node together, and any other check alone. Each change includes the node if that is unsynced,
@@ -35,6 +36,7 @@ public final class SyncPlan {
   private final Node node;
   private final Map<String, LocalService> services;
   private final Map<String, LocalCheck> checks;
+  private final Set<String> withResult;
   private final UnsyncedItems unsynced;
   private final UnlistedFailures unlisted;
   private final AgentTokens tokens;
@@ -47,6 +49,7 @@ public final class SyncPlan {
       Node node,
       Map<String, LocalService> services,
       Map<String, LocalCheck> checks,
+      Set<String> withResult,
       UnsyncedItems unsynced,
       UnlistedFailures unlisted,
       AgentTokens tokens) {
@@ -54,6 +57,7 @@ public final class SyncPlan {
     this.node = node;
     this.services = services;
     this.checks = checks;
+    this.withResult = withResult;
     this.unsynced = unsynced;
     this.tokens = tokens;
     self = new OfNode(node.name());
@@ -168,7 +172,20 @@ public final class SyncPlan {
         changed.add(unlisted.published(check));
       }
     }
-    step(new Register(node, !withNode, service.map(LocalService::service), changed), items, token);
+    step(
+        new Register(
+            node, !withNode, service.map(LocalService::service), changed, pending(changed)),
+        items,
+        token);
+  }
+
+  private Optional<PendingChecks> pending(List<Check> changed) {
+    List<String> ambiguous =
+        changed.stream().filter(PendingChecks::isAmbiguous).map(Check::id).toList();
+    return ambiguous.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new PendingChecks(ambiguous.stream().filter(id -> !withResult.contains(id)).toList()));
   }
 
   private void step(CatalogCommand command, List<CatalogItem> items, String token) {

@@ -143,6 +143,9 @@ public final class Activity extends ClientCommand {
               + " rows are shown. For earlier ones, raise -limit, or use -until="
               + page.rows().getFirst().text("Time"));
     }
+    if (page.rows().isEmpty() && filter.text().contains(KeyChanges.KIND)) {
+      terminal.hint("-filter leaves out the changes of keys. Select these with -key=PREFIX.");
+    }
     noteHiddenResults(client, terminal);
     if (page.rows().isEmpty() && client.usage().hasHiddenResults()) {
       terminal.hint(

@@ -77,10 +77,9 @@ final class ActivityPrinter {
   }
 
   private void print(JsonObject row) {
-    String sentence = ActivityText.of(row);
     if (row.text("Kind").equals(ActivityPage.GAP)) {
       String rest = row.text("Time").isEmpty() ? "" : "; it is complete since " + time(row);
-      terminal.print(Color.YELLOW.paint(sentence + rest, terminal));
+      terminal.print(Color.YELLOW.paint(ActivityText.of(row) + rest, terminal));
       return;
     }
     String time = time(row);
@@ -89,7 +88,7 @@ final class ActivityPrinter {
             .filter(length -> length.compareTo(LONG_OUTAGE) >= 0)
             .map(length -> " (since " + time(Instant.parse(row.text("Time")).minus(length)) + ")")
             .orElse("");
-    String text = sentence + outage;
+    String text = ActivityText.of(row, outage);
     boolean isBad = row.isTrue("Failure") || !outage.isEmpty();
     terminal.print(time + "  " + (isBad ? Color.RED.paint(text, terminal) : text));
   }

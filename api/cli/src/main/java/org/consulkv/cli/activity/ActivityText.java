@@ -30,11 +30,16 @@ public final class ActivityText {
   }
 
   static String of(JsonObject row) {
+    return of(row, "");
+  }
+
+  /// @param aside stands between the event and its reason
+  static String of(JsonObject row, String aside) {
     String reason = row.text("Reason");
     if (row.text("Kind").equals("leader")) {
       reason = TERM.matcher(reason).replaceFirst("");
     }
-    return oneLine(reason.isBlank() ? event(row) : event(row) + ": " + reason);
+    return oneLine(event(row) + aside + (reason.isBlank() ? "" : ": " + reason));
   }
 
   /// Describes the changes of keys that one write has made.

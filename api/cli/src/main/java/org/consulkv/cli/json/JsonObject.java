@@ -24,6 +24,10 @@ public final class JsonObject {
     return put(name, new JsonNumber(Long.toUnsignedString(number)));
   }
 
+  public void remove(String name) {
+    fields.remove(name);
+  }
+
   public List<String> names() {
     return new ArrayList<>(fields.keySet());
   }

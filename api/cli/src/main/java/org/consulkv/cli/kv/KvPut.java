@@ -191,7 +191,9 @@ public final class KvPut extends ClientCommand {
             + (index == 0
                 ? ": CAS performed with index=0 and key already exists."
                 : ": CAS failed"));
-    terminal.hint(KvWrite.CAS_HINT);
+    if (index != 0) {
+      terminal.hint(KvWrite.CAS_HINT);
+    }
     return ExitCode.FAILED;
   }
 

@@ -30,6 +30,8 @@ public final class ServiceRegistration {
   /// No agent removes an agentless instance before it has been critical for minutes.
   private static final Duration FINAL_RETRIES = Duration.ofSeconds(8);
 
+  static final String GRACE_PERIOD = "GracePeriod";
+
   private static final String REGISTRANT = "X-Consul-Registrant";
 
   private final String registrant =
@@ -83,7 +85,17 @@ public final class ServiceRegistration {
             .header(REGISTRANT, takesOver ? registrant + "; takeover" : registrant);
     takesOver = false;
     request.paramIf(replacesChecks, "replace-existing-checks", "true");
-    Placement actual = requested.register(limited, request, service);
+    Placement actual;
+    try {
+      actual = requested.register(limited, request, service);
+    } catch (ClientError e) {
+      if (!e.text().contains("unknown field \"" + GRACE_PERIOD + "\"")) {
+        throw e;
+      }
+      // HashiCorp Consul has no grace periods, and no activity log that would need them.
+      service.objects("Checks").forEach(check -> check.remove(GRACE_PERIOD));
+      actual = requested.register(limited, request, service);
+    }
     placement = actual == Placement.AGENTLESS ? actual : requested;
     registered = true;
     registeredWith = token;

@@ -45,6 +45,8 @@ public final class ServicesRun extends ClientCommand {
           "GRPC", flags.string("grpc", "HOST:PORT", "Adds a gRPC health check of this address"));
   private final Flag interval = duration("interval", "2s", "Health check interval");
   private final Flag timeout = duration("timeout", "2s", "Health check timeout");
+  private final Flag grace =
+      duration("grace", "1m", "Time for PROGRAM to start, in which health checks do not fail");
   private final Flag ttl =
       duration("check-ttl", "15s", "Time without heartbeats after which the instance is critical");
   private final Flag drain =
@@ -244,7 +246,8 @@ public final class ServicesRun extends ClientCommand {
                 .put("Name", type)
                 .put(type, target.text())
                 .put("Interval", interval.text())
-                .put("Timeout", timeout.text()));
+                .put("Timeout", timeout.text())
+                .put(ServiceRegistration.GRACE_PERIOD, GoDuration.format(notNegative(grace))));
       }
     });
     JsonObject weights =

@@ -17,6 +17,7 @@ import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.stream.LeaderPresences;
 import org.consulkv.http.stream.Presences;
+import org.consulkv.ports.DiscardedOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalState;
@@ -158,7 +159,7 @@ public final class AgentlessRequests {
     }
     CheckSettings settings = agent.config().checks().settings();
     return settings.discardOutput()
-        ? ""
+        ? DiscardedOutput.of(output)
         : Quoting.head(output, Math.min(settings.outputMaxSize(), MAX_OUTPUT_BYTES));
   }
 

@@ -28,7 +28,7 @@ public final class ActivityStream extends EventStream {
   private static final Set<String> REPLACED_AT_FIRST = Set.of("index", "wait", "cached");
 
   private static final Set<String> REPLACED =
-      Set.of("index", "wait", "cached", "after", "latest", "limit");
+      Set.of("index", "wait", "cached", "after", "latest", "limit", "since");
 
   ActivityStream(ApiRequest request, EventFormat format) {
     super(request, format);

@@ -140,7 +140,10 @@ public final class AgentlessApply {
         !restarts
             && stored.isPresent()
             && old.filter(it -> it.definition().equals(definition)).isPresent();
-    CheckApply.put(txn, continues ? stored.orElseThrow() : definition.initialRow(), !continues);
+    CheckApply.put(
+        txn,
+        continues ? stored.orElseThrow() : definition.initialRow(),
+        continues ? CheckApply.Progress.UNKNOWN : CheckApply.Progress.RESTARTED);
     if (!continues || !definition.isProbed()) {
       boolean reported = continues && old.orElseThrow().reported();
       txn.put(

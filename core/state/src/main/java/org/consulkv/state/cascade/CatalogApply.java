@@ -4,6 +4,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.cascade.CheckApply.Progress;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -72,7 +73,7 @@ public final class CatalogApply {
         putService(txn, register.service().get());
       }
       for (Check check : register.checks()) {
-        putRegisteredCheck(txn, check);
+        putRegisteredCheck(txn, check, progressOf(check, register));
       }
       return CatalogOutcome.DONE;
     } catch (CatalogConflict conflict) {
@@ -81,12 +82,22 @@ public final class CatalogApply {
     }
   }
 
-  private static void putRegisteredCheck(Transaction txn, Check check) throws CatalogConflict {
+  private static Progress progressOf(Check check, Register register) {
+    if (register.pending().isEmpty()) {
+      return Progress.UNKNOWN;
+    }
+    return register.pending().get().ids().contains(check.id())
+        ? Progress.PENDING
+        : Progress.REPORTED;
+  }
+
+  private static void putRegisteredCheck(Transaction txn, Check check, Progress progress)
+      throws CatalogConflict {
     if (!isServiceMaintenance(check)) {
       requireUnreserved(txn, check.node());
     }
     try {
-      CheckApply.put(txn, check);
+      CheckApply.put(txn, check, progress);
     } catch (CatalogConflict conflict) {
       throw new CatalogConflict(
           "failed inserting check: " + conflict.reason() + " on node \"" + check.node() + "\"");

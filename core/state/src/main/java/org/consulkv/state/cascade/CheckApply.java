@@ -13,6 +13,7 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
+import org.consulkv.state.catalog.PendingChecks;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.radix.WatchSet;
@@ -23,16 +24,27 @@ import org.jspecify.annotations.Nullable;
 final class CheckApply {
   private CheckApply() {}
 
+  /// What the writer of a check knows about its results. It decides whether a check that is
+  /// critical without output is starting or has failed.
+  enum Progress {
+    /// A new check is starting, and a stored one that was not has failed.
+    UNKNOWN,
+    /// It has had no result since its agent started. That neither is a failure nor ends one.
+    PENDING,
+    /// A new process has registered it.
+    RESTARTED,
+    REPORTED
+  }
+
   /// Adds or updates a check. An identical update changes nothing. A critical check invalidates the
   /// sessions that depend on it, unless it has only [lost its presence][PresenceOutput].
   ///
   /// @throws CatalogConflict if the node, or the service on it, does not exist
   static void put(Transaction txn, Check given) throws CatalogConflict {
-    put(txn, given, false);
+    put(txn, given, Progress.UNKNOWN);
   }
 
-  /// @param restarts whether a stored check begins again without a result
-  static void put(Transaction txn, Check given, boolean restarts) throws CatalogConflict {
+  static void put(Transaction txn, Check given, Progress progress) throws CatalogConflict {
     if (txn.first(CatalogTables.NODE_NAME, given.node()).isEmpty()) {
       throw new CatalogConflict("Missing node registration");
     }
@@ -58,7 +70,7 @@ final class CheckApply {
         markChanged(txn, old);
       }
     }
-    recordStatus(txn, old, check, restarts);
+    recordStatus(txn, old, check, progress);
     invalidateSessionsIfFailed(txn, check);
   }
 
@@ -82,13 +94,20 @@ final class CheckApply {
   /// The history starts again if the check moves to a service of another name, whose readers may
   /// not see the former outputs.
   private static void recordStatus(
-      Transaction txn, @Nullable Check old, Check check, boolean restarts) {
+      Transaction txn, @Nullable Check old, Check check, Progress progress) {
     boolean continues = old != null && FoldedName.same(old.serviceName(), check.serviceName());
     CheckHistory before = continues ? historyOf(txn, check).orElse(null) : null;
     StatusHistory history = before == null ? StatusHistory.EMPTY : before.history();
     StatusHistory updated = history.after(txn.timeMillis(), check.status(), check.output());
     boolean wasStarting = before != null && before.isStarting();
-    boolean isStarting = isStarting(txn, check, old == null || restarts || wasStarting);
+    boolean awaitsResult =
+        switch (progress) {
+          case UNKNOWN -> old == null || wasStarting;
+          case PENDING -> old == null || wasStarting || !old.status().equals(Check.CRITICAL);
+          case RESTARTED -> true;
+          case REPORTED -> false;
+        };
+    boolean isStarting = isStarting(txn, check, awaitsResult);
     if (old == null
         || !updated.equals(history)
         || !old.serviceId().equals(check.serviceId())
@@ -133,7 +152,9 @@ final class CheckApply {
     if (!check.equals(old)) {
       txn.put(CatalogTables.CHECKS, check.withIndexes(old.createIndex(), txn.index()));
       markChanged(txn, check);
-      recordStatus(txn, old, check, false);
+    }
+    if (!check.equals(old) || PendingChecks.isAmbiguous(check)) {
+      recordStatus(txn, old, check, Progress.REPORTED);
     }
   }
 

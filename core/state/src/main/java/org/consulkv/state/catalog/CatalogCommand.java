@@ -12,13 +12,28 @@ public sealed interface CatalogCommand extends Command {
   /// nothing changes.
   ///
   /// @param skipNodeUpdate whether to leave an existing node as it is
-  record Register(Node node, boolean skipNodeUpdate, Optional<Service> service, List<Check> checks)
+  /// @param pending empty if the sender does not say which checks have had a result
+  record Register(
+      Node node,
+      boolean skipNodeUpdate,
+      Optional<Service> service,
+      List<Check> checks,
+      Optional<PendingChecks> pending)
       implements CatalogCommand {
     /// The most checks of one registration. Each is stored with the tags of its service.
     public static final int MAX_CHECKS = 1_024;
 
     public Register {
       checks = List.copyOf(checks);
+    }
+
+    public Register(
+        Node node, boolean skipNodeUpdate, Optional<Service> service, List<Check> checks) {
+      this(node, skipNodeUpdate, service, checks, Optional.empty());
+    }
+
+    public Register withoutNodeUpdate() {
+      return new Register(node, true, service, checks, pending);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.consulkv.state.kv;
 
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.base.digest.Sha256;
@@ -16,6 +17,7 @@ import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.BindingTables.OwnOutput;
 import org.consulkv.state.kv.BindingTables.OwnStatus;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the checks of keys, and the results of their own checks.
@@ -25,6 +27,8 @@ public final class BindingApply {
   private static final String SUSPENDED =
       "The check does not run: the key was restored by a token without node:write on all nodes."
           + " Bind the key again.";
+
+  private static final int MAX_RECORDED_REMOVALS = 1000;
 
   private BindingApply() {}
 
@@ -187,15 +191,29 @@ public final class BindingApply {
   }
 
   static void removeTree(Transaction txn, Key prefix) {
+    if (txn.lastIndex(BindingTables.BINDINGS) != 0) {
+      recordRemovals(txn, prefix);
+    }
     if (txn.removePrefix(BindingTables.BINDINGS, prefix.encoded())) {
-      if (txn.removePrefix(BindingTables.STATUSES, prefix.encoded())) {
-        var tree = Subject.of(Subject.Kind.KEY, "", prefix.encoded());
-        ActivityApply.record(
-            txn,
-            Transition.of(tree, "", Transition.REMOVED)
-                .because("all keys with this prefix were deleted"));
-      }
+      txn.removePrefix(BindingTables.STATUSES, prefix.encoded());
       txn.removePrefix(BindingTables.OUTPUTS, prefix.encoded());
+    }
+  }
+
+  /// Keys get their own rows, because a reader may select or see only a part of the folder. One row
+  /// stands for those that would take too long.
+  private static void recordRemovals(Transaction txn, Key prefix) {
+    List<BoundKey> keys =
+        txn.prefix(BindingTables.ID, prefix.encoded(), WatchSet.NONE).stream()
+            .limit(MAX_RECORDED_REMOVALS + 1)
+            .toList();
+    keys.stream().limit(MAX_RECORDED_REMOVALS).forEach(bound -> recordRemoval(txn, bound));
+    if (keys.size() > MAX_RECORDED_REMOVALS) {
+      var tree = Subject.of(Subject.Kind.KEY, "", prefix.encoded());
+      ActivityApply.record(
+          txn,
+          Transition.of(tree, "", Transition.REMOVED)
+              .because("all keys with this prefix were deleted"));
     }
   }
 }

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.GraceOutput;
@@ -17,7 +19,9 @@ import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.PendingChecks;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.Binding;
@@ -93,6 +97,32 @@ class ActivityApplyTest {
     report(PASSING, "");
 
     assertThat(news()).containsExactly("check passing>critical!", "check critical>passing");
+  }
+
+  private void reportInSilence(String... pending) {
+    Register plain =
+        new Register(
+            TestStore.node("n"),
+            true,
+            Optional.empty(),
+            List.of(TestStore.check("n", "c", "web-1", CRITICAL).withResult(CRITICAL, "")));
+    driver.apply(
+        new Register(
+            plain.node(),
+            true,
+            plain.service(),
+            plain.checks(),
+            Optional.of(new PendingChecks(List.of(pending)))));
+  }
+
+  @Test
+  void anAgentThatRestartsCausesNoFailureAndEndsNone() {
+    startHealthy();
+    reportInSilence("c");
+    reportInSilence();
+    reportInSilence("c");
+
+    assertThat(news()).containsExactly("check passing>starting", "check starting>critical!");
   }
 
   @Test
@@ -188,6 +218,7 @@ class ActivityApplyTest {
     beat("jobs/a", CRITICAL, "late");
     beat("jobs/a", CRITICAL, "later");
     driver.delete("jobs/a");
+    beat("jobs/b", CRITICAL, "late");
     driver.apply(new KvCommand.DeleteTree(Key.of("jobs/")));
 
     assertThat(news())
@@ -195,7 +226,16 @@ class ActivityApplyTest {
             "key starting>passing",
             "key passing>critical (late)!",
             "key critical>removed",
-            "key >removed (all keys with this prefix were deleted)");
+            "key starting>critical (late)!",
+            "key critical>removed");
+  }
+
+  @Test
+  void oneRowStandsForTheRestOfALargeFolder() {
+    IntStream.rangeClosed(0, 1000).forEach(n -> bind("jobs/" + n));
+    driver.apply(new KvCommand.DeleteTree(Key.of("jobs/")));
+
+    assertThat(news()).containsExactly("key >removed (all keys with this prefix were deleted)");
   }
 
   @Test

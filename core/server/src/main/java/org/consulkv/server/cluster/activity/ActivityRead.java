@@ -9,8 +9,10 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.keyvalue.kv.KvPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
@@ -30,6 +32,10 @@ public record ActivityRead(
   /// The index for which a poll waits.
   public static final long NO_NEWS = 1;
 
+  /// A poll that has passed more rows ends, so that the next one does not read them again, and does
+  /// not take their eviction for a gap.
+  private static final int MAX_SKIPPED_ROWS = 1000;
+
   /// The rows between two ids, without these.
   ///
   /// @param isLatest whether the limit keeps the latest rows, and not the earliest
@@ -42,7 +48,7 @@ public record ActivityRead(
 
   @Override
   public ResultFilter<ActivityPage> filter() {
-    return ResultFilter.whileReading(ActivityVisibility::seesAll);
+    return ResultFilter.whileReading(caller -> ActivityVisibility.seesAll(caller, Access.LIST));
   }
 
   @Override
@@ -50,7 +56,7 @@ public record ActivityRead(
     Snapshot state = context.snapshot();
     ActivityStatus status = ActivityStatus.of(state, context.watches());
     requireEnabled(state, status);
-    if (context.isRestricted()) {
+    if (!ActivityVisibility.seesAll(context.authorizer(), KvPermissions.toSeeNames(context))) {
       context.reportHidden(); // depends on the rules alone, so it reveals no row
     }
     // An id that a current state has not reached is from another cluster, or from lost data.
@@ -69,7 +75,7 @@ public record ActivityRead(
     boolean hasGap =
         isForeign || (dropped.id() > after && dropped.timeMillis() >= selection.sinceMillis());
     return state.indexed(
-        isPoll && rows.isEmpty() && !hasGap
+        isPoll && rows.isEmpty() && !hasGap && next - after <= MAX_SKIPPED_ROWS
             ? NO_NEWS
             : Math.max(status.index(), isPoll ? NO_NEWS + 1 : 0),
         new ActivityPage(List.copyOf(rows), next, hasMore, hasGap, dropped.timeMillis()));
@@ -78,10 +84,14 @@ public record ActivityRead(
   /// Returns whether the limit has left out rows.
   private boolean collect(ReadContext context, long after, ArrayDeque<Activity> page) {
     Predicate<Activity> isSelected = selection.in(context);
+    Access toSeeNames = KvPermissions.toSeeNames(context);
     boolean hasMore = false;
     Iterator<Activity> rows = Activity.after(context.snapshot(), after, context.watches());
     while (rows.hasNext() && (range.isLatest || !hasMore)) {
-      Activity row = ActivityVisibility.restrict(context.authorizer(), rows.next());
+      Activity stored = rows.next();
+      Activity row =
+          ActivityVisibility.restrict(
+              context.authorizer(), stored, selection.names(stored) ? Access.READ : toSeeNames);
       if (row == null || row.id() >= range.before || !isSelected.test(row)) {
         continue;
       }

@@ -41,6 +41,11 @@ public record ActivitySelection(
     long sinceMillis,
     long untilMillis,
     Filter<Activity> filter) {
+  /// Whether the reader has given the whole name of the row's key.
+  boolean names(Activity row) {
+    return keyPrefix != null && keyPrefix.encoded().equals(row.transition().subject().key());
+  }
+
   /// Returns the test for one evaluation, and for one thread.
   Predicate<Activity> in(ReadContext context) {
     return new Test(context);

@@ -16,29 +16,33 @@ import org.jspecify.annotations.Nullable;
 final class ActivityVisibility {
   private ActivityVisibility() {}
 
-  static boolean seesAll(Authorizer caller) {
-    return Stream.of(
-            Resource.NODE, Resource.SERVICE, Resource.KEY, Resource.SESSION, Resource.OPERATOR)
-        .allMatch(resource -> caller.allows(resource, Access.READ));
+  static boolean seesAll(Authorizer caller, Access toSeeNames) {
+    return caller.allows(Resource.KEY, toSeeNames)
+        && Stream.of(Resource.NODE, Resource.SERVICE, Resource.SESSION, Resource.OPERATOR)
+            .allMatch(resource -> caller.allows(resource, Access.READ));
   }
 
   /// Returns null if the caller may not see the row at all.
-  static @Nullable Activity restrict(Authorizer caller, Activity row) {
+  ///
+  /// @param toSeeName the access that the caller needs to the key of a row
+  static @Nullable Activity restrict(Authorizer caller, Activity row, Access toSeeName) {
     Subject subject = row.transition().subject();
     String node = subject.node();
     return switch (subject.kind()) {
       case CHECK, MAINTENANCE, INSTANCE, NODE ->
           CatalogPermissions.mayReadCheck(caller, node, subject.service()) ? row : null;
-      case KEY -> ofKey(caller, row, CatalogPermissions.mayReadNode(caller, node));
-      case LOCK -> ofKey(caller, row, caller.allows(Resource.SESSION, Access.READ, node));
+      case KEY -> ofKey(caller, row, toSeeName, CatalogPermissions.mayReadNode(caller, node));
+      case LOCK ->
+          ofKey(caller, row, toSeeName, caller.allows(Resource.SESSION, Access.READ, node));
       case LEADER, VOTERS, RESTORE -> caller.allows(Resource.OPERATOR, Access.READ) ? row : null;
     };
   }
 
-  private static @Nullable Activity ofKey(Authorizer caller, Activity row, boolean seesCause) {
+  private static @Nullable Activity ofKey(
+      Authorizer caller, Activity row, Access toSeeName, boolean seesCause) {
     Transition change = row.transition();
     Subject subject = change.subject();
-    if (!caller.allows(Resource.KEY, Access.READ, subject.key())) {
+    if (!caller.allows(Resource.KEY, toSeeName, subject.key())) {
       return null;
     } else if (seesCause) {
       return row;

@@ -82,9 +82,7 @@ public final class CatalogWrites {
               boolean keepsNode = access.keepsNode(register);
               caller.require(access.toRegister(register, keepsNode));
               yield RegistrationValidator.checked(
-                  keepsNode
-                      ? new Register(register.node(), true, register.service(), register.checks())
-                      : register);
+                  keepsNode ? register.withoutNodeUpdate() : register);
             }
             case Deregister deregister -> {
               caller.require(access.toDeregister(deregister));

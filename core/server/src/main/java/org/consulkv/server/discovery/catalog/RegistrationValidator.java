@@ -59,7 +59,8 @@ public final class RegistrationValidator {
       requireCheckId(check);
       checks.add(withType(check));
     }
-    return new Register(request.node(), request.skipNodeUpdate(), service, checks);
+    return new Register(
+        request.node(), request.skipNodeUpdate(), service, checks, request.pending());
   }
 
   /// @throws ApiException if the request is invalid
