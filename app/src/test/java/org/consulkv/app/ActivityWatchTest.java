@@ -59,6 +59,28 @@ class ActivityWatchTest {
   }
 
   @Test
+  void alertsForAFirstResultWithoutAnOutput() throws IOException {
+    try (TestAgent agent = new TestAgent(watch("cat >> seen"))) {
+      awaitWatch(agent, "seen");
+      agent.put(
+          "/v1/agent/service/register",
+          "{\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\",\"CheckID\":\"c\"}}");
+      awaitHealth(agent, "\"Status\":\"critical\"");
+      agent.put("/v1/agent/check/fail/c", "");
+      Await.until(() -> read("seen").contains("\"CheckID\":\"c\""));
+
+      agent.put(
+          "/v1/catalog/register",
+          """
+          {"Node": "ext", "Address": "10.0.0.1",
+           "Checks": [{"Name": "unknown"}, {"Name": "down", "Status": "critical"}]}
+          """);
+      Await.until(() -> read("seen").contains("\"CheckID\":\"down\""));
+      assertThat(read("seen")).doesNotContain("unknown");
+    }
+  }
+
+  @Test
   void aReloadNeitherRepeatsNorLosesARowWhileTheHandlerRuns() throws IOException {
     String settings = watch("cat >> seen; while [ -e hold ]; do sleep 0.05; done");
     try (TestAgent agent = new TestAgent(settings)) {

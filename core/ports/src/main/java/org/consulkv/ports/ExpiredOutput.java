@@ -3,12 +3,12 @@ package org.consulkv.ports;
 /// The output of a check whose TTL has expired. It keeps the last output, which often says why the
 /// heartbeats have stopped.
 public final class ExpiredOutput {
-  private static final String EXPIRED = "TTL expired";
+  static final String EXPIRED = "TTL expired";
 
   private ExpiredOutput() {}
 
   /// Returns an output that never ends with [PresenceOutput#LOST], because an expiry must end
-  /// sessions. Any other last output stays at the end, where [StartingOutput] looks for it.
+  /// sessions.
   public static String after(String last) {
     if (last.endsWith(PresenceOutput.LOST)) {
       return EXPIRED + " (" + last + ")";

@@ -9,8 +9,9 @@ public final class StartingOutput {
 
   private StartingOutput() {}
 
-  /// Alias checks, and a TTL that expires during a slow start, put a prefix before the text.
+  /// Alias checks put a prefix before the text. A TTL that expires is a failure, also during the
+  /// start.
   public static boolean matches(String output) {
-    return output.endsWith(TEXT);
+    return output.endsWith(TEXT) && !output.contains(ExpiredOutput.EXPIRED);
   }
 }

@@ -18,8 +18,8 @@ class ExpiredOutputTest {
   }
 
   @Test
-  void aSlowStartStaysAStart() {
-    assertThat(ExpiredOutput.after(StartingOutput.TEXT)).matches(StartingOutput::matches);
+  void anExpiryDuringTheStartIsAFailure() {
+    assertThat(StartingOutput.matches(ExpiredOutput.after(StartingOutput.TEXT))).isFalse();
   }
 
   @Test

@@ -60,7 +60,12 @@ class RecoveredClusterTest {
       for (int starts = TestScale.isLong() ? 2 : 1; starts > 0; starts--) {
         lost.forEach(Node::launch);
         for (Node node : lost) {
-          assertThat(node.servesOrEnds()).as(node.settings().name() + " serves").isFalse();
+          // Until it has stopped, it may forward a read, but never answer it from its own data.
+          if (node.servesOrEnds()
+              && node.client().get("/v1/kv/key?raw") instanceof Answer.Reply read
+              && read.status() == 200) {
+            assertThat(read.body()).as(node.settings().name() + " answers").isEqualTo("after");
+          }
           assertStops(node);
         }
       }

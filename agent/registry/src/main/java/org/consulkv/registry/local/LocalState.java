@@ -20,6 +20,7 @@ import org.consulkv.checks.schedule.CheckListener;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.PresenceOutput;
+import org.consulkv.ports.StartingOutput;
 import org.consulkv.registry.local.CatalogItem.OfCheck;
 import org.consulkv.registry.local.CatalogItem.OfNode;
 import org.consulkv.registry.local.CatalogItem.OfService;
@@ -349,6 +350,7 @@ public final class LocalState implements CheckListener {
       // These outputs limit what a failure does, so the servers must know of them.
       boolean sameEffect =
           GraceOutput.matches(old.check().output()) == GraceOutput.matches(output)
+              && StartingOutput.matches(old.check().output()) == StartingOutput.matches(output)
               && PresenceOutput.matches(old.check().output()) == PresenceOutput.matches(output);
       // A check starts as critical without output, so its first failure is no change of status.
       boolean firstReason = old.check().output().isEmpty() && !newStatus.equals(Check.PASSING);

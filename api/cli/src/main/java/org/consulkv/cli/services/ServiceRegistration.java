@@ -101,12 +101,15 @@ public final class ServiceRegistration {
     registeredWith = token;
   }
 
-  /// Registers the instance as critical, whatever status a former process has left.
+  /// Registers the instance as critical, whatever status a former process has left, or renews its
+  /// TTL.
   ///
   /// @param reason the output of the check
-  synchronized void registerCritical(String reason) {
+  synchronized void keepCritical(String reason) {
     requireNotEnded();
-    sendCritical(reason);
+    if (!registered || !isKnown(fail(reason).send())) {
+      sendCritical(reason);
+    }
   }
 
   /// The registration also ends the presence request, whose loss would replace the reason. The

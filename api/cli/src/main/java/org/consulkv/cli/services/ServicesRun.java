@@ -46,7 +46,7 @@ public final class ServicesRun extends ClientCommand {
   private final Flag interval = duration("interval", "2s", "Health check interval");
   private final Flag timeout = duration("timeout", "2s", "Health check timeout");
   private final Flag grace =
-      duration("grace", "1m", "Time for PROGRAM to start, in which health checks do not fail");
+      duration("grace", "1m", "Time for PROGRAM to start, in which no check counts as failed");
   private final Flag ttl =
       duration("check-ttl", "15s", "Time without heartbeats after which the instance is critical");
   private final Flag drain =
@@ -147,7 +147,7 @@ public final class ServicesRun extends ClientCommand {
       } else {
         try (var child = ChildProcess.start(program, terminal.environment(), true)) {
           signals.forwardTo(child);
-          service.passWhenReady(awaitsPort ? port : null, child.ended());
+          service.passWhenReady(awaitsPort ? port : null, child.ended(), notNegative(grace));
           CompletableFuture.anyOf(child.ended(), interrupt.interrupted()).join();
           status =
               signals.checkForStop()

@@ -29,18 +29,22 @@ final class SupervisedService implements AutoCloseable {
   private final Client client;
   private final Presence presence;
   private final Terminal terminal;
+  private final Duration period;
   private final AtomicBoolean replaced = new AtomicBoolean();
 
   /// Whether the agent knows that the program is starting.
   private volatile boolean announced;
+
+  /// The output of the check until the port is open.
+  private volatile String progress = StartingOutput.TEXT;
 
   SupervisedService(
       ServiceRegistration registration, Client client, Duration ttl, Terminal terminal) {
     this.registration = registration;
     this.client = client;
     this.terminal = terminal;
-    presence =
-        new Presence(this::heartbeat, () -> registration.pass(client), ttl.dividedBy(3), terminal);
+    period = ttl.dividedBy(3);
+    presence = new Presence(this::heartbeat, () -> registration.pass(client), period, terminal);
   }
 
   /// Registers the instance as critical. An agent or cluster that is down or busy does not keep the
@@ -65,7 +69,7 @@ final class SupervisedService implements AutoCloseable {
   /// Returns the error, if it has failed.
   private @Nullable ClientError announce() {
     try {
-      registration.registerCritical(StartingOutput.TEXT);
+      registration.keepCritical(progress);
     } catch (ClientError e) {
       if (!giveUpIfReplaced(e)) {
         return e;
@@ -129,23 +133,26 @@ final class SupervisedService implements AutoCloseable {
   ///
   /// @param port null to start them at once
   /// @param ended completes when the program has ended
-  void passWhenReady(@Nullable ServicePort port, Future<?> ended) {
+  /// @param grace the time after which a closed port is a failure
+  void passWhenReady(@Nullable ServicePort port, Future<?> ended, Duration grace) {
     Thread.ofPlatform()
         .name("presence")
         .daemon()
         .start(() -> {
-          if (port == null || await(port, ended)) {
+          if (port == null || await(port, ended, grace)) {
             presence.run();
           }
         });
   }
 
   /// Meanwhile repeats a registration that has failed, because an agent that starts later restores
-  /// the status that the former process has left.
+  /// the status that the former process has left. It renews the TTL, which so expires only if this
+  /// command dies.
   ///
   /// @return false if the program has ended
-  private boolean await(ServicePort port, Future<?> ended) {
+  private boolean await(ServicePort port, Future<?> ended, Duration grace) {
     long startNanos = System.nanoTime();
+    long renewedNanos = startNanos;
     boolean noticed = false;
     while (!ended.isDone()) {
       if (port.isOpen()) {
@@ -157,6 +164,13 @@ final class SupervisedService implements AutoCloseable {
             "The instance stays critical until the program listens on TCP port "
                 + port.number()
                 + ". If it never does, correct -port or give -await-port=false");
+      }
+      if (System.nanoTime() - renewedNanos > period.toNanos()) {
+        renewedNanos = System.nanoTime();
+        if (renewedNanos - startNanos > grace.toNanos()) {
+          progress = "The program does not listen on port " + port.number();
+        }
+        announced = false;
       }
       LockSupport.parkNanos((announced || announce() == null ? PORT_POLL : RETRY).toNanos());
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
@@ -62,6 +63,27 @@ class ServiceRegistrationTest {
     assertThat(agent.requests())
         .containsExactly(DEFINITION, PASS, "PUT /v1/agent/service/register {\"ID\":\"a\"}");
     assertThat(agent.lastHead()).contains("X-Consul-Token: new");
+  }
+
+  @Test
+  void omitsTheGracePeriodForAnAgentOfConsul() {
+    try (var consul =
+        new FakeAgent()
+            .on(REGISTER, 400, "Request decode failed: json: unknown field \"GracePeriod\"")
+            .on(REGISTER, 200, "")) {
+      var service =
+          new JsonObject()
+              .put("ID", "a")
+              .put("Checks", List.of(new JsonObject().put("GracePeriod", "1m")));
+      new ServiceRegistration(
+              new Client(ClientConfig.of(consul.address())),
+              service,
+              Duration.ofMinutes(1),
+              Placement.DEFAULT)
+          .register();
+
+      assertThat(consul.requests()).last().isEqualTo(REGISTER + " {\"ID\":\"a\",\"Checks\":[{}]}");
+    }
   }
 
   @Test

@@ -36,6 +36,11 @@ public final class ActivityStream extends EventStream {
       throw ApiRequest.badRequest(
           "Cannot specify ?index for a stream of the activity log; use ?after");
     }
+    if (request.query().has(Parameter.BEFORE)) {
+      throw ApiRequest.badRequest(
+          "Cannot specify ?before for a stream of the activity log, which has no end; read pages"
+              + " instead");
+    }
     position = request.header(LAST_EVENT_ID);
     if (!position.matches("[0-9]{0,18}")) {
       throw ApiRequest.badRequest(

@@ -77,7 +77,8 @@ public record RegisterRoutes(String datacenter) {
 
   private void register(ApiRequest request) {
     write(
-        request, bytes -> RegisterBody.register(JsonObject.of(JsonReader.read(bytes)), datacenter));
+        request,
+        bytes -> RegisterBody.registerOverHttp(JsonObject.of(JsonReader.read(bytes)), datacenter));
   }
 
   private void deregister(ApiRequest request) {

@@ -34,7 +34,7 @@ public record ActivityRead(
 
   /// A poll that has passed more rows ends, so that the next one does not read them again, and does
   /// not take their eviction for a gap.
-  private static final int MAX_SKIPPED_ROWS = 1000;
+  private static final int MAX_SKIPPED_ROWS = 100;
 
   /// The rows between two ids, without these.
   ///

@@ -54,6 +54,7 @@ public record ActivitySelection(
   /// Threading: confined to one thread.
   private final class Test implements Predicate<Activity> {
     private final ReadContext context;
+    private final Predicate<Activity> matches = filter.withTimeLimit();
 
     /// By node, whether it has an instance of the service.
     private final Map<FoldedName, Boolean> hosts = new HashMap<>();
@@ -74,7 +75,7 @@ public record ActivitySelection(
           && (node.isEmpty() || FoldedName.same(node, subject.node()))
           && (service.isEmpty() || concernsService(subject))
           && (keyPrefix == null || concernsKeys(subject, keyPrefix))
-          && filter.test(row);
+          && matches.test(row);
     }
 
     private boolean concernsService(Subject subject) {

@@ -11,6 +11,7 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.PendingChecks;
 import org.consulkv.state.catalog.Service;
 
 /// The bodies of registrations and deregistrations. As in Consul, the field `Token` is accepted but
@@ -47,6 +48,36 @@ public record RegisterBody<C extends CatalogCommand>(String datacenter, C comman
         service == null ? Optional.empty() : Optional.of(CatalogBody.service(service, node.name()));
     return new RegisterBody<>(
         fields.text("Datacenter"), new Register(node, skip, registered, checks));
+  }
+
+  /// As [#register], for a request of the HTTP API. An agent of Consul sends the status `critical`
+  /// also for a check that has not run.
+  public static RegisterBody<Register> registerOverHttp(JsonObject fields, String here)
+      throws JsonDecodeException {
+    RegisterBody<Register> body = register(fields, here);
+    Register given = body.command();
+    return new RegisterBody<>(
+        body.datacenter(),
+        new Register(
+            given.node(),
+            given.skipNodeUpdate(),
+            given.service(),
+            given.checks(),
+            pending(given.checks())));
+  }
+
+  /// A check is critical without a `Status` too, but only the word is a result.
+  private static Optional<PendingChecks> pending(List<Check> checks) {
+    if (checks.stream().noneMatch(PendingChecks::isAmbiguous)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PendingChecks(
+            checks.stream()
+                .filter(check -> check.status().isEmpty())
+                .map(Check::id)
+                .limit(PendingChecks.MAX_CHECKS)
+                .toList()));
   }
 
   public static RegisterBody<Deregister> deregister(JsonObject fields) throws JsonDecodeException {
