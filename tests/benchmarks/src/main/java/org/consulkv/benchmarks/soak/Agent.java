@@ -64,6 +64,7 @@ final class Agent {
       autopilot { cleanup_dead_servers = false }
       raft_snapshot_threshold = 1024
       raft_trailing_logs = 256
+      activity { max_bytes = 1048576 }
       kv_history { enabled = true max_bytes = 1048576 max_versions = 10 }
       snapshot_agent { snapshot { interval = "30s" retain = 1 } }
       """;

@@ -87,6 +87,7 @@ final class MixedLoad {
     activities.repeat("sessions and locks", 1, this::lock);
     activities.repeat("logins and leaves", 1, this::logIn);
     activities.repeat("services, checks and DNS", 1, this::register);
+    activities.repeat("agentless instances and the activity log", 2, this::registerAgentless);
     activities.repeat("lookups of missing names", 4, this::lookUp);
     activities.repeat("unknown tokens", 8, this::useUnknownToken);
     activities.repeat("dropped connections", 1, this::drop);
@@ -207,6 +208,35 @@ final class MixedLoad {
       api.get("health/service/" + name);
     } finally {
       api.put("agent/service/deregister/" + name, "");
+    }
+  }
+
+  /// Each request goes to another agent, as behind a load balancer. The servers remove every tenth
+  /// instance, and all that a fault has left behind.
+  private void registerAgentless(long number) throws IOException, InterruptedException {
+    String name = "agentless-" + number;
+    Future<HttpResponse<Void>> rows =
+        through(cluster.any(number)).watch("activity?since=1s&service=" + name, true);
+    try {
+      through(cluster.any(number))
+          .put(
+              "agent/service/register?agentless",
+              """
+              {'Name':'NAME','Address':'10.0.0.1','Port':80,
+              'Check':{'CheckID':'NAME','TTL':'10s','DeregisterCriticalServiceAfter':'1m'}}
+              """
+                  .replace("NAME", name));
+      through(cluster.any(number + 1)).put("agent/check/fail/" + name + "?agentless&note=busy", "");
+      through(cluster.any(number + 2)).put("agent/check/pass/" + name + "?agentless", "");
+      Pause.await(STAY);
+      if (!through(cluster.any(number)).get("activity?since=5m&service=" + name).contains("busy")) {
+        throw new IOException("the activity log lacks a failure");
+      }
+      if (number % 10 != 0) {
+        through(cluster.any(number + 3)).put("agent/service/deregister/" + name + "?agentless", "");
+      }
+    } finally {
+      rows.cancel(true);
     }
   }
 
