@@ -223,7 +223,7 @@ final class MixedLoad {
               "agent/service/register?agentless",
               """
               {'Name':'NAME','Address':'10.0.0.1','Port':80,
-              'Check':{'CheckID':'NAME','TTL':'10s','DeregisterCriticalServiceAfter':'1m'}}
+              'Check':{'CheckID':'NAME','TTL':'10s','DeregisterCriticalServiceAfter':'10s'}}
               """
                   .replace("NAME", name));
       through(cluster.any(number + 1)).put("agent/check/fail/" + name + "?agentless&note=busy", "");
