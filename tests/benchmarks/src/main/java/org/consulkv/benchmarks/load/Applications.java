@@ -59,9 +59,9 @@ final class Applications implements AutoCloseable {
 
   /// @param further fields of the configuration in JSON, each followed by a comma
   static Applications withClientAgents(Path consul, String further) throws IOException {
-    SmallCluster cluster = SmallCluster.start(consul, further);
+    SmallCluster cluster = SmallCluster.start(consul, SmallCluster.SETTINGS + further);
     try {
-      String settings = "\"node_name\": \"caller\", " + ServerProcess.DEFAULTS + further;
+      String settings = "\"node_name\": \"caller\", " + SmallCluster.SETTINGS + further;
       return new Applications(
           consul,
           cluster,
@@ -76,7 +76,7 @@ final class Applications implements AutoCloseable {
   /// Starts three servers with agentless registration. Each connection of a program goes to a
   /// random one.
   static Applications behindBalancer(Path consul) throws IOException {
-    var servers = ThreeServers.start(consul, ServerProcess.DEFAULTS + AgentlessInstances.SETTING);
+    var servers = ThreeServers.start(consul, SmallCluster.SETTINGS + AgentlessInstances.SETTING);
     try {
       var balancer = new RandomBalancer(servers.all().stream().map(ServerProcess::http).toList());
       return new Applications(

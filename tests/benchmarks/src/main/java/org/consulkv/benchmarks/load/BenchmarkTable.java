@@ -2,6 +2,7 @@ package org.consulkv.benchmarks.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 
 /// Runs the workloads and prints their results as a Markdown table.
@@ -142,89 +144,45 @@ public final class BenchmarkTable {
 
   private static Map<String, Workload> workloads() {
     var rows = new LinkedHashMap<String, Workload>();
-    rows.put("get", reads("/v1/kv/bench/first"));
-    rows.put("get-stale", reads("/v1/kv/bench/first?stale"));
-    rows.put("get-consistent", reads("/v1/kv/bench/first?consistent"));
-    rows.put("put", writes(PUT_KEYS, key -> Requests.put("bench/put/" + key)));
-    rows.put("put-history", withHistory(writes(PUT_KEYS, key -> Requests.put("bench/put/" + key))));
-    rows.put("10000-keys-expire", new MassExpiry(10_000));
-    rows.put("recurse-100", recursion());
+    ByteBuffer read = Requests.get("/v1/kv/bench/first");
+    Throughput get = new Throughput(_ -> {}, _ -> read.rewind());
+    Throughput put = writes(PUT_KEYS, key -> Requests.put("bench/put/" + key));
+    rows.put("get", get);
+    rows.put("get-acl", get.with(Security.ACL));
+    rows.put("put", put);
+    rows.put("put-acl", put.with(Security.ACL));
     rows.put(
         "txn-10",
         writes(PUT_KEYS / TXN_SETS, txn -> Requests.txn("bench/txn/", txn * TXN_SETS, TXN_SETS)));
-    rows.put("one-key-10000-watchers", Watchers.ofOneKey(10_000));
-    rows.put("4000-keys-1000-prefixes", new WatchedWrites());
-    rows.put("prefix-10000-streams", ChangeDelivery.STREAMS::onePrefix);
-    rows.put("prefix-10000-long-polls", ChangeDelivery.LONG_POLLS::onePrefix);
-    rows.put("4000-keys-streams", ChangeDelivery.STREAMS::manyKeys);
-    if (ChangeDelivery.hasEtcd()) {
-      rows.put("prefix-10000-etcd", ChangeDelivery.ETCD::onePrefix);
-      rows.put("4000-keys-etcd", ChangeDelivery.ETCD::manyKeys);
-      rows.putAll(ofEtcd());
-    }
-    rows.put("restart-200000", new StartTimes.Restart(200_000));
-    rows.put("stop-200000", new StartTimes.Stop(200_000));
-    rows.put("restore-consul-1000000", new ConsulRestore(1_000_000));
     rows.put("first-put", new StartTimes.FirstPut());
-    rows.put("client-agent", new ClientAgentMemory());
+    rows.put("stop-200000", new StartTimes.Stop(200_000));
     rows.put("kv-get", new CommandLine());
     rows.put("health-service-50", ServiceWorkloads.health(50));
-    rows.put("health-service-50-gzip", ServiceWorkloads.compressedHealth(50));
-    rows.put("health-service-500", ServiceWorkloads.health(500));
     rows.put("1000-health-watchers", ServiceWorkloads.watched(1000, 50));
-    rows.put("register-nodes", new RegisteredNodes(20_000));
     rows.put("register-service", ServiceWorkloads.registrations());
-    rows.put("check-pass", ServiceWorkloads.heartbeats(100));
     rows.put("dns-a", new DnsThroughput(50, DnsThroughput.Type.A));
     rows.put("dns-srv", new DnsThroughput(50, DnsThroughput.Type.SRV));
-    rows.put("10000-checks", new ManyChecks(10_000));
     rows.put("1000-leaves", new LeafRenewals(1_000, 3));
-    rows.put("10000-leaves", new LeafRenewals(10_000, 1));
-    rows.putAll(ofThreeServers());
-    for (String name : List.of("get", "put", "health-service-50", "health-service-50-gzip")) {
-      Workload plain = Objects.requireNonNull(rows.get(name));
-      rows.put(name + "-acl", plain.with(Security.ACL));
-      rows.put(name + "-https", plain.with(Security.HTTPS));
+    rows.put("cluster-put-leader", ThreeServers.through(ThreeServers::leader, put));
+    rows.put("cluster-put-follower", ThreeServers.through(ThreeServers::follower, put));
+    if (hasEtcd()) {
+      rows.putAll(ofEtcd());
     }
-    rows.put("10000-watchers-1-token", Watchers.ofOneKey(10_000).with(Security.ACL));
-    rows.put(
-        "10000-watchers-1000-tokens", Watchers.ofOneKey(10_000).with(new Security(1000, false)));
     return rows;
   }
 
-  private static Map<String, Workload> ofThreeServers() {
-    var rows = new LinkedHashMap<String, Workload>();
-    Throughput put = writes(PUT_KEYS, key -> Requests.put("bench/put/" + key));
-    Throughput get = reads("/v1/kv/bench/first");
-    rows.put("cluster-put-leader", ThreeServers.through(ThreeServers::leader, put));
-    rows.put("cluster-put-follower", ThreeServers.through(ThreeServers::follower, put));
-    rows.put("cluster-put-leader-https", ThreeServers.securedThrough(ThreeServers::leader, put));
-    rows.put(
-        "cluster-put-follower-https", ThreeServers.securedThrough(ThreeServers::follower, put));
-    rows.put(
-        "cluster-get-follower-https", ThreeServers.securedThrough(ThreeServers::follower, get));
-    rows.put("cluster-start", new StartTimes.ClusterStart());
-    rows.put("cluster-get-leader", ThreeServers.through(ThreeServers::leader, get));
-    rows.put("cluster-get-follower", ThreeServers.through(ThreeServers::follower, get));
-    rows.put(
-        "cluster-get-stale",
-        ThreeServers.through(ThreeServers::follower, reads("/v1/kv/bench/first?stale")));
-    rows.put("cluster-visibility", new WriteVisibility());
-    rows.put("cluster-failover", new Failover());
-    return rows;
+  private static boolean hasEtcd() {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder).resolve(ServerProcess.ETCD)));
   }
 
   private static Map<String, Workload> ofEtcd() {
     var rows = new LinkedHashMap<String, Workload>();
     Throughput put = writes(PUT_KEYS, key -> Requests.etcdPut("bench/put/" + key));
     ByteBuffer read = Requests.etcdGet("bench/first");
-    Throughput get = new Throughput(client -> {}, _ -> read.rewind());
-    rows.put("get-etcd", onEtcd(get));
+    rows.put("get-etcd", onEtcd(new Throughput(_ -> {}, _ -> read.rewind())));
     rows.put("put-etcd", onEtcd(put));
     rows.put("cluster-put-leader-etcd", ThreeServers.through(ThreeServers::leader, put));
-    rows.put("cluster-put-follower-etcd", ThreeServers.through(ThreeServers::follower, put));
-    rows.put("cluster-get-follower-etcd", ThreeServers.through(ThreeServers::follower, get));
-    rows.put("cluster-failover-etcd", new Failover());
     return rows;
   }
 
@@ -235,32 +193,6 @@ public final class BenchmarkTable {
         return throughput.measure(setting, server, List.of(server));
       }
     };
-  }
-
-  private static Throughput reads(String path) {
-    ByteBuffer request = Requests.get(path);
-    return new Throughput(client -> {}, _ -> request.rewind());
-  }
-
-  private static Workload withHistory(Throughput throughput) {
-    return setting -> {
-      try (ServerProcess server = ServerProcess.withHistory(setting.consul())) {
-        Client.awaitOk(server, Requests.put("bench/first").with(0));
-        Client.awaitOk(server, Requests.get("/v1/kv-history/bench/first"));
-        return throughput.measure(setting, server, List.of(server));
-      }
-    };
-  }
-
-  private static Workload recursion() {
-    ByteBuffer request = Requests.get("/v1/kv/bench/list/?recurse");
-    return new Throughput(
-        client -> {
-          for (int i = 0; i < 100; i++) {
-            client.sendOk(Requests.put("bench/list/" + i).with(i));
-          }
-        },
-        _ -> request.rewind());
   }
 
   private interface Writes {

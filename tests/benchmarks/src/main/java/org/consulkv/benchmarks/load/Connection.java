@@ -15,14 +15,11 @@ final class Connection implements AutoCloseable {
   final int number;
   final SocketChannel channel;
   final ResponseParser answer = new ResponseParser();
-  private final @Nullable TlsSession tls;
   private final byte @Nullable [] tokenHeader;
   private ByteBuffer requestWithToken = ByteBuffer.allocate(0);
   private long sentNanos;
 
-  private Connection(
-      int number, SocketChannel channel, @Nullable TlsSession tls, @Nullable String secret) {
-    this.tls = tls;
+  private Connection(int number, SocketChannel channel, @Nullable String secret) {
     this.tokenHeader =
         secret == null ? null : ("X-Consul-Token: " + secret + "\r\n").getBytes(ISO_8859_1);
     this.number = number;
@@ -30,11 +27,10 @@ final class Connection implements AutoCloseable {
   }
 
   static Connection open(int number, ServerProcess server, Security security) throws IOException {
-    SocketChannel channel = SocketChannel.open(security.https() ? server.https() : server.http());
+    SocketChannel channel = SocketChannel.open(server.http());
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    TlsSession tls = security.https() ? new TlsSession(channel, server.caFile()) : null;
     channel.configureBlocking(false);
-    return new Connection(number, channel, tls, security.secret(number));
+    return new Connection(number, channel, security.secret());
   }
 
   /// Sends a request. Requests are smaller than the send buffer, which is empty, so this does not
@@ -43,11 +39,7 @@ final class Connection implements AutoCloseable {
     sentNanos = System.nanoTime();
     ByteBuffer bytes = tokenHeader == null ? request : withHeader(request, tokenHeader);
     while (bytes.hasRemaining()) {
-      if (tls == null) {
-        channel.write(bytes);
-      } else {
-        tls.write(bytes);
-      }
+      channel.write(bytes);
     }
   }
 
@@ -68,7 +60,7 @@ final class Connection implements AutoCloseable {
 
   /// Reads what has arrived; returns -1 at the end of the stream.
   int read(ByteBuffer received) throws IOException {
-    return tls == null ? channel.read(received) : tls.read(received);
+    return channel.read(received);
   }
 
   /// Time at which the last request was sent.

@@ -25,9 +25,7 @@ enum FailedCalls implements Scenario {
   GRPC("calls-grpc"),
   SPRING("calls-spring"),
   HAPROXY("calls-haproxy"),
-  SPRING_CLOUD_CONSUL("calls-spring-cloud-consul"),
-  /// Without this setting, Spring Cloud Consul also calls critical instances.
-  SPRING_CLOUD_CONSUL_PASSING("calls-spring-cloud-consul-passing");
+  SPRING_CLOUD_CONSUL("calls-spring-cloud-consul");
 
   private static final int BACKENDS = 3;
 
@@ -65,8 +63,7 @@ enum FailedCalls implements Scenario {
 
   @Override
   public Map<String, Measurement> rows(Setting setting) throws IOException {
-    boolean isStock = this == SPRING_CLOUD_CONSUL || this == SPRING_CLOUD_CONSUL_PASSING;
-    Path consul = isStock ? Path.of(RealConsul.executable()) : setting.consul();
+    Path consul = this == SPRING_CLOUD_CONSUL ? Path.of(RealConsul.executable()) : setting.consul();
     try (var applications = Applications.withClientAgents(consul)) {
       List<Integer> ports = Stream.generate(FreePort::next).limit(BACKENDS).toList();
       List<Process> backends = new ArrayList<>();
@@ -106,8 +103,7 @@ enum FailedCalls implements Scenario {
     return switch (this) {
       case JAVA, JAVA_CALL -> Applications.java("HttpBackend", "" + port, "register");
       case GRPC -> Applications.java("GrpcApplication", "" + port);
-      case SPRING, SPRING_CLOUD_CONSUL, SPRING_CLOUD_CONSUL_PASSING ->
-          spring("backend", "--server.port=" + port);
+      case SPRING, SPRING_CLOUD_CONSUL -> spring("backend", "--server.port=" + port);
       case HAPROXY ->
           Stream.concat(
                   Stream.of(
@@ -128,7 +124,7 @@ enum FailedCalls implements Scenario {
       case JAVA -> Applications.java("HttpCaller", "next");
       case JAVA_CALL -> Applications.java("HttpCaller", "call");
       case GRPC -> Applications.java("GrpcApplication");
-      case SPRING, SPRING_CLOUD_CONSUL, SPRING_CLOUD_CONSUL_PASSING ->
+      case SPRING, SPRING_CLOUD_CONSUL ->
           spring("caller", "--spring.main.web-application-type=none");
       case HAPROXY ->
           Applications.java("HttpCaller", "http://127.0.0.1:" + startProxy(applications));
@@ -142,7 +138,8 @@ enum FailedCalls implements Scenario {
         "--spring.application.name=" + name,
         "--server.address=127.0.0.1",
         "--spring.cloud.consul.discovery.hostname=127.0.0.1",
-        "--spring.cloud.consul.discovery.query-passing=" + (this == SPRING_CLOUD_CONSUL_PASSING),
+        // By default, Spring Cloud Consul also calls critical instances.
+        "--spring.cloud.consul.discovery.query-passing=true",
         this == SPRING ? "--spring.cloud.consul.enabled=false" : "--consul-kv.enabled=false");
   }
 

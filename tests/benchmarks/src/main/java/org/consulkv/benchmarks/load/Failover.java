@@ -4,13 +4,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import org.consulkv.benchmarks.load.Workload.Measurement;
+import org.consulkv.benchmarks.load.Workload.Setting;
 
-/// The leader of a [SmallCluster] is killed: time from the signal until a write through the agent
+/// The leader of a [SmallCluster] is lost: time from the signal until a write through the agent
 /// succeeds. Writes are sent continuously, without waiting for previous ones.
-final class Failover implements Workload {
+///
+/// A killed leader closes its sockets. A frozen one stays silent, like a machine that has lost its
+/// power or network.
+final class Failover implements Scenario {
   private static final int KILLS = Integer.getInteger("kills", 10);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -19,37 +25,49 @@ final class Failover implements Workload {
 
   private static final Duration MIN_PROBE_INTERVAL = Duration.ofMillis(10);
 
-  /// The interval grows to this fraction of the time since the kill, so that the connections last
-  /// for 8 s.
-  private static final int PROBE_INTERVAL_DIVISOR = 40;
+  /// The interval grows to this fraction of the time since the signal, so that the connections last
+  /// until the timeout even if no write returns.
+  private static final int PROBE_INTERVAL_DIVISOR = 20;
+
+  private interface Loss {
+    void inflict(ServerProcess leader) throws IOException;
+  }
 
   @Override
-  public Measurement run(Setting setting) throws IOException {
-    List<Long> millis = new ArrayList<>();
+  public Map<String, Measurement> rows(Setting setting) throws IOException {
+    var rows = new LinkedHashMap<String, Measurement>();
     try (SmallCluster cluster = SmallCluster.start(setting.consul())) {
-      for (int i = 0; i < KILLS; i++) {
-        setting.turns().pass();
-        ServerProcess leader = cluster.servers().leader();
-        ServerProcess agent = cluster.agent();
-        try (ClientLoop loop = new ClientLoop(agent, Security.NONE, CONNECTIONS)) {
-          var probes = new Probes(loop, agent.put("bench/probe"));
-          probes.warmUp();
-          Watchers.awaitQuiet(cluster.all());
-          long start = System.nanoTime();
-          leader.sendKill();
-          millis.add(probes.untilWritten(start).toMillis());
-        }
-        leader.killAndRestart();
-        cluster.awaitComplete();
+      rows.put(": killed", measure(cluster, setting.turns(), ServerProcess::sendKill));
+      rows.put(": frozen", measure(cluster, setting.turns(), leader -> leader.signal("STOP")));
+    }
+    return rows;
+  }
+
+  private static Measurement measure(SmallCluster cluster, Turns turns, Loss loss)
+      throws IOException {
+    List<Long> millis = new ArrayList<>();
+    for (int i = 0; i < KILLS; i++) {
+      turns.pass();
+      ServerProcess leader = cluster.servers().leader();
+      ServerProcess agent = cluster.agent();
+      try (ClientLoop loop = new ClientLoop(agent, Security.NONE, CONNECTIONS)) {
+        var probes = new Probes(loop, agent.put("bench/probe"));
+        probes.warmUp();
         Watchers.awaitQuiet(cluster.all());
+        long start = System.nanoTime();
+        loss.inflict(leader);
+        millis.add(probes.untilWritten(start).toMillis());
       }
+      leader.killAndRestart();
+      cluster.awaitComplete();
+      Watchers.awaitQuiet(cluster.all());
     }
     List<Long> sorted = millis.stream().sorted().toList();
     double median = (sorted.get((KILLS - 1) / 2) + sorted.get(KILLS / 2)) / 2.0;
     return Measurement.of(median, "%.0f ms until a write succeeds | | each: %s", median, millis);
   }
 
-  /// The writes around one kill. Threading: confined to one thread.
+  /// The writes around one loss. Threading: confined to one thread.
   private static final class Probes {
     private final ClientLoop loop;
     private final Requests.Numbered put;

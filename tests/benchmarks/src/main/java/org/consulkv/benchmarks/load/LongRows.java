@@ -13,12 +13,13 @@ final class LongRows {
     var rows = new LinkedHashMap<String, Scenario>();
     rows.put("small-cluster", new LightLoad());
     rows.put("small-cluster-etcd", new LightLoad());
+    rows.put("cluster-failover", new Failover());
+    rows.put("cluster-failover-etcd", new Failover());
     rows.put("failover-requests", new RequestsInFailover());
     rows.put("failover-requests-etcd", new RequestsInFailover());
     rows.put("million-keys", new MillionKeys(keys, 9_600, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-2000", new MillionKeys(keys, 2_000, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-snapshots", new LargeSnapshots(keys, 9_600));
-    rows.put("restart-1000000", new StartTimes.Restart(keys));
     rows.put("large-operations", LargeOperations.withoutHistory(keys));
     rows.put("large-operations-history", LargeOperations.withHistory(keys));
     rows.put("large-rollback", LargeOperations.rollback(keys));
@@ -34,10 +35,6 @@ final class LongRows {
             Integer.getInteger("quota", 40),
             duration(Duration.ofSeconds(45)),
             Long.getLong("seed", 1)));
-    int checked = Integer.getInteger("keys", 10_000);
-    rows.put("10000-keys-one-check", new KeysOfOneCheck(checked));
-    rows.put(
-        "10000-keys-own-checks", new ManyChecks(checked, true, duration(Duration.ofSeconds(30))));
     int watchers = Integer.getInteger("watchers", 100_000);
     rows.put("100000-queries-h2", new MultiplexedWatchers(watchers, false));
     rows.put("100000-streams-h2", new MultiplexedWatchers(watchers, true));

@@ -18,11 +18,6 @@ final class Requests {
     return bytes("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
   }
 
-  /// Accepts a compressed response, as Go's HTTP client does by default.
-  static ByteBuffer getCompressed(String path) {
-    return bytes("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept-Encoding: gzip\r\n\r\n");
-  }
-
   /// Writes a value of 100 bytes.
   static Numbered put(String key) {
     return withBody("/v1/kv/" + key, NUMBER + "v".repeat(VALUE_BYTES - NUMBER.length()));

@@ -24,14 +24,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.file.FileTrees;
 import org.consulkv.testkit.machine.FreePort;
-import org.jspecify.annotations.Nullable;
 
 /// An agent that was started for a measurement, and its resource usage according to Linux.
 ///
 /// Threading: confined to one thread.
 final class ServerProcess implements AutoCloseable {
-  /// Settings that keep an agent's own timing, limits and log level.
-  static final String DEFAULTS = "\"performance\": {}, \"limits\": {}, \"log_level\": \"info\", ";
+  /// Settings that keep an agent's own limits and log level. A server has `raft_multiplier = 1`,
+  /// which Consul recommends for production.
+  static final String PRODUCTION = "\"limits\": {}, \"log_level\": \"info\", ";
+
+  /// The same with the default timing.
+  static final String DEFAULTS = "\"performance\": {}, " + PRODUCTION;
 
   static final Path ETCD = Path.of("etcd");
 
@@ -55,7 +58,6 @@ final class ServerProcess implements AutoCloseable {
   private final List<String> arguments;
   private final Path folder;
   private final InetSocketAddress http;
-  private final int httpsPort;
   private final InetSocketAddress dns;
   private final int serverPort;
   private final int lanPort;
@@ -66,14 +68,12 @@ final class ServerProcess implements AutoCloseable {
       List<String> arguments,
       Path folder,
       int port,
-      int httpsPort,
       int dnsPort,
       int serverPort,
       int lanPort)
       throws IOException {
     this.serverPort = serverPort;
     this.lanPort = lanPort;
-    this.httpsPort = httpsPort;
     this.consul = consul;
     this.arguments = arguments;
     this.folder = folder;
@@ -92,14 +92,6 @@ final class ServerProcess implements AutoCloseable {
     return of(consul, DURABLE + "\"bootstrap_expect\": 1, \"limits\": {}, ", freePort());
   }
 
-  /// A durable server that keeps the history of keys, with the default limits.
-  static ServerProcess withHistory(Path consul) throws IOException {
-    return of(
-        consul,
-        DURABLE + "\"bootstrap_expect\": 1, \"kv_history\": {\"enabled\": true}, ",
-        freePort());
-  }
-
   /// A durable server whose registrations are agentless.
   static ServerProcess agentless(Path consul) throws IOException {
     return of(
@@ -113,33 +105,14 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// A durable server with access control.
-  static ServerProcess secured(Path consul, boolean https) throws IOException {
-    String settings = DURABLE + "\"bootstrap_expect\": 1, " + ACL;
-    return of(consul, settings, freePort(), https ? Certificates.create(consul) : null);
+  static ServerProcess secured(Path consul) throws IOException {
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + ACL, freePort());
   }
 
   /// A server of a cluster on the loopback address.
   ///
   /// @param lanPorts gossip ports of all servers, its own first
   static ServerProcess member(Path consul, List<Integer> lanPorts, String settings)
-      throws IOException {
-    return member(consul, lanPorts, settings, null);
-  }
-
-  /// A server of a cluster with access control, HTTPS, mutual TLS between servers and encrypted
-  /// gossip.
-  static ServerProcess securedMember(Path consul, List<Integer> lanPorts, Certificates tls)
-      throws IOException {
-    String settings =
-        """
-        "verify_incoming_rpc": true, "verify_outgoing": true, "verify_server_hostname": true,
-        "encrypt": "YmVuY2htYXJrLWJlbmNobWFyay1iZW5jaG1hcmstYmU=",
-        """;
-    return member(consul, lanPorts, ACL + settings, tls);
-  }
-
-  private static ServerProcess member(
-      Path consul, List<Integer> lanPorts, String settings, @Nullable Certificates tls)
       throws IOException {
     String join =
         lanPorts.stream()
@@ -156,8 +129,7 @@ final class ServerProcess implements AutoCloseable {
                 lanPorts.getFirst(),
                 lanPorts.size(),
                 join),
-        lanPorts.getFirst(),
-        tls);
+        lanPorts.getFirst());
   }
 
   /// A client agent that joins a server.
@@ -184,7 +156,7 @@ final class ServerProcess implements AutoCloseable {
                 + "\"], ";
     String settings = role + "\"node_name\": \"n" + lanPort + "\", \"log_level\": \"info\", ";
     // A starved agent binds late. By then, a connection may have taken an ephemeral port.
-    return of(consul, settings, lanPort, null, FreePort::next);
+    return of(consul, settings, lanPort, FreePort::next);
   }
 
   /// A server of etcd from the `PATH`, which syncs writes like [#durable].
@@ -207,7 +179,7 @@ final class ServerProcess implements AutoCloseable {
                 .map(peer -> peer + "=http://127.0.0.1:" + peer)
                 .collect(Collectors.joining(",", "--initial-cluster=", "")));
     Path folder = Files.createTempDirectory("consul-benchmark");
-    return new ServerProcess(ETCD, arguments, folder, port, -1, 0, peerPort, 0);
+    return new ServerProcess(ETCD, arguments, folder, port, 0, peerPort, 0);
   }
 
   static ServerProcess dev(Path consul) throws IOException {
@@ -215,12 +187,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private static ServerProcess of(Path consul, String server, int lanPort) throws IOException {
-    return of(consul, server, lanPort, null);
-  }
-
-  private static ServerProcess of(
-      Path consul, String server, int lanPort, @Nullable Certificates tls) throws IOException {
-    return of(consul, server, lanPort, tls, ServerProcess::freePort);
+    return of(consul, server, lanPort, ServerProcess::freePort);
   }
 
   private interface Ports {
@@ -228,12 +195,10 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// @param server settings that make it a server with a data directory; empty for `-dev`
-  private static ServerProcess of(
-      Path consul, String server, int lanPort, @Nullable Certificates tls, Ports ports)
+  private static ServerProcess of(Path consul, String server, int lanPort, Ports ports)
       throws IOException {
     Path folder = Files.createTempDirectory("consul-benchmark");
     int port = ports.next();
-    int httpsPort = tls == null ? -1 : ports.next();
     int dnsPort = ports.next();
     int serverPort = ports.next();
     Path file = folder.resolve("agent.json");
@@ -242,13 +207,11 @@ final class ServerProcess implements AutoCloseable {
         String.format(
             Locale.ROOT,
             "{%s\"bind_addr\": \"127.0.0.1\", \"disable_update_check\": true,"
-                + " \"ports\": {\"http\": %d, \"https\": %d, \"dns\": %d, \"grpc\": -1,"
+                + " \"ports\": {\"http\": %d, \"dns\": %d, \"grpc\": -1,"
                 + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}%s}",
             server.replace("DATA", folder.resolve("data").toString())
-                + (server.contains("\"log_level\"") ? "" : "\"log_level\": \"warn\", ")
-                + (tls == null ? "" : tls.writeTo(folder)),
+                + (server.contains("\"log_level\"") ? "" : "\"log_level\": \"warn\", "),
             port,
-            httpsPort,
             dnsPort,
             serverPort,
             lanPort,
@@ -262,8 +225,7 @@ final class ServerProcess implements AutoCloseable {
     if (server.isEmpty()) {
       arguments.add(1, "-dev");
     }
-    return new ServerProcess(
-        consul, arguments, folder, port, httpsPort, dnsPort, serverPort, lanPort);
+    return new ServerProcess(consul, arguments, folder, port, dnsPort, serverPort, lanPort);
   }
 
   private static Process start(Path consul, List<String> arguments, Path folder)
@@ -291,15 +253,6 @@ final class ServerProcess implements AutoCloseable {
 
   InetSocketAddress http() {
     return http;
-  }
-
-  InetSocketAddress https() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), httpsPort);
-  }
-
-  /// The authority that signed the certificate of [#https].
-  Path caFile() {
-    return folder.resolve(Certificates.AUTHORITY);
   }
 
   /// Address of the server as in `/v1/status/leader`.

@@ -2,9 +2,7 @@ package org.consulkv.benchmarks.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 
 /// Workloads for services and their checks.
@@ -15,15 +13,7 @@ final class ServiceWorkloads {
 
   /// Reads the healthy instances of a service, each on a node of its own.
   static Workload health(int instances) {
-    return health(instances, Requests.get(HEALTH));
-  }
-
-  /// The same with compressed responses, which the load generator does not decompress.
-  static Workload compressedHealth(int instances) {
-    return health(instances, Requests.getCompressed(HEALTH));
-  }
-
-  private static Workload health(int instances, ByteBuffer request) {
+    ByteBuffer request = Requests.get(HEALTH);
     return new Throughput(client -> register(client, instances), _ -> request.rewind());
   }
 
@@ -50,24 +40,6 @@ final class ServiceWorkloads {
   /// Registers ever new nodes, each with an instance of one of 100 services and a check.
   static Workload registrations() {
     return new Throughput(_ -> {}, number -> registration(NAME + "-" + number % 100, (int) number));
-  }
-
-  /// Heartbeats of TTL checks.
-  static Throughput heartbeats(int checks) {
-    List<ByteBuffer> requests =
-        IntStream.range(0, checks)
-            .mapToObj(i -> Requests.withBody("/v1/agent/check/pass/c" + i, "").with(0))
-            .toList();
-    return new Throughput(
-        client -> {
-          for (int i = 0; i < checks; i++) {
-            String body =
-                String.format(
-                    Locale.ROOT, "{\"ID\":\"c%d\",\"Name\":\"c%d\",\"TTL\":\"300s\"}", i, i);
-            client.sendOk(Requests.withBody("/v1/agent/check/register", body).with(0));
-          }
-        },
-        number -> requests.get((int) (number % checks)).rewind());
   }
 
   /// Registers the instances of a service in the catalog, each with a node and a passing check.

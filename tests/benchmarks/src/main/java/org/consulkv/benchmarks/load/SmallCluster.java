@@ -9,22 +9,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Three servers and a client agent with default settings.
+/// Three servers and a client agent.
 ///
 /// Threading: confined to one thread.
 ///
 /// @param client null if there is none, as with etcd
 record SmallCluster(ThreeServers servers, @Nullable ServerProcess client) implements AutoCloseable {
+  /// The settings of the compared programs, or with the property `defaults` none.
+  static final String SETTINGS =
+      Boolean.getBoolean("defaults") ? ServerProcess.DEFAULTS : ServerProcess.PRODUCTION;
+
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /// Starts the processes and waits until writes succeed through each of them.
   static SmallCluster start(Path consul) throws IOException {
-    return start(consul, "");
+    return start(consul, SETTINGS);
   }
 
-  /// @param further fields of the configuration in JSON, each followed by a comma
-  static SmallCluster start(Path consul, String further) throws IOException {
-    String settings = ServerProcess.DEFAULTS + further;
+  /// @param settings fields of the configuration in JSON, each followed by a comma
+  static SmallCluster start(Path consul, String settings) throws IOException {
     var cluster = new SmallCluster(ThreeServers.start(consul, settings), null);
     try {
       if (!consul.equals(ServerProcess.ETCD)) {

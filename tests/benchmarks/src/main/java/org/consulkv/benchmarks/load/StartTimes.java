@@ -31,26 +31,6 @@ final class StartTimes {
     }
   }
 
-  /// A killed server with many keys: time until it answers a default read again.
-  record Restart(int keys) implements Workload {
-
-    @Override
-    public Measurement run(Setting setting) throws IOException {
-      try (ServerProcess server = ServerProcess.durable(setting.consul())) {
-        fill(server, keys);
-        long start = System.nanoTime();
-        server.killAndRestart();
-        long answered = Client.awaitOk(server, Requests.get("/v1/kv/bench/many/" + (keys - 1)));
-        double seconds = (answered - start) / 1e9;
-        return Measurement.of(
-            seconds,
-            "%.2f s until the first default GET | | %.0f MB resident",
-            seconds,
-            server.residentBytes() / 1e6);
-      }
-    }
-  }
-
   /// A server with many keys and no requests in progress: time from SIGTERM until it has ended.
   record Stop(int keys) implements Workload {
     @Override
@@ -61,22 +41,6 @@ final class StartTimes {
         server.terminate();
         double seconds = (System.nanoTime() - start) / 1e9;
         return Measurement.of(seconds, "%.2f s until the process has ended | |", seconds);
-      }
-    }
-  }
-
-  /// Three new servers: time until each has accepted a write.
-  record ClusterStart() implements Workload {
-    @Override
-    public Measurement run(Setting setting) throws IOException {
-      long start = System.nanoTime();
-      try (ThreeServers servers = ThreeServers.start(setting.consul())) {
-        double seconds = (System.nanoTime() - start) / 1e9;
-        return Measurement.of(
-            seconds,
-            "%.2f s until all accept writes | %.2f s |",
-            seconds,
-            Throughput.cpuSeconds(servers.all()));
       }
     }
   }

@@ -21,27 +21,14 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     ServerProcess of(ThreeServers servers) throws IOException;
   }
 
-  private interface Launcher {
-    /// @param ports by which the servers find each other, this one's first
-    ServerProcess start(List<Integer> ports) throws IOException;
-  }
-
-  /// Starts the servers and waits until writes succeed through each of them. With the property
-  /// `defaults`, they have the default timing and limits.
+  /// Starts the servers and waits until writes succeed through each of them.
   static ThreeServers start(Path consul) throws IOException {
-    return start(consul, Boolean.getBoolean("defaults") ? ServerProcess.DEFAULTS : "");
+    return start(consul, "");
   }
 
   /// @param settings further fields of the configuration in JSON, each followed by a comma; not for
   ///   etcd
   static ThreeServers start(Path consul, String settings) throws IOException {
-    return start(
-        consul.equals(ServerProcess.ETCD)
-            ? ServerProcess::etcd
-            : ports -> ServerProcess.member(consul, ports, settings));
-  }
-
-  private static ThreeServers start(Launcher launcher) throws IOException {
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
       ports.add(ServerProcess.freePort());
@@ -49,7 +36,10 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     List<ServerProcess> started = new ArrayList<>();
     try {
       for (int i = 0; i < COUNT; i++) {
-        started.add(launcher.start(ports));
+        started.add(
+            consul.equals(ServerProcess.ETCD)
+                ? ServerProcess.etcd(ports)
+                : ServerProcess.member(consul, ports, settings));
         Collections.rotate(ports, 1);
       }
       ThreeServers servers = new ThreeServers(started);
@@ -68,20 +58,6 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
         return servers.measure(setting, choice.of(servers), workload);
       }
     };
-  }
-
-  /// The same with access control, HTTPS and TLS between the servers.
-  static Workload securedThrough(Choice choice, Throughput workload) {
-    Workload secured =
-        setting -> {
-          Certificates tls = Certificates.create(setting.consul());
-          Launcher launcher = ports -> ServerProcess.securedMember(setting.consul(), ports, tls);
-          try (ThreeServers servers = start(launcher)) {
-            setting.security().createTokens(choice.of(servers));
-            return servers.measure(setting, choice.of(servers), workload);
-          }
-        };
-    return secured.with(Security.HTTPS);
   }
 
   private Measurement measure(Workload.Setting setting, ServerProcess asked, Throughput workload)

@@ -36,25 +36,6 @@ record Watchers(
     Measurement of(WakeResult woken);
   }
 
-  /// Blocking queries on one key.
-  static Watchers ofOneKey(int watchers) {
-    Requests.Numbered put = Requests.put("bench/watched");
-    return new Watchers(
-        watchers,
-        "/v1/kv/bench/watched",
-        client -> client.sendOk(put.with(0)),
-        put::with,
-        woken ->
-            Measurement.of(
-                woken.millis(),
-                "last of %,d answered after %.0f ms | %.1f us per wake-up | %.1f kB resident per"
-                    + " watcher",
-                woken.watchers(),
-                woken.millis(),
-                woken.cpuSeconds() * 1e6 / woken.watchers(),
-                woken.parkedBytes() / 1e3));
-  }
-
   @Override
   public Measurement run(Setting setting) throws IOException {
     try (ServerProcess server = setting.security().start(setting.consul())) {

@@ -19,7 +19,7 @@ interface Workload extends Scenario {
     return Map.of("", run(setting));
   }
 
-  /// The same workload with access control or TLS; for [Throughput] and [Watchers] on one server.
+  /// The same workload with access control; for [Throughput] and [Watchers] on one server.
   default Workload with(Security security) {
     return setting ->
         run(

@@ -99,7 +99,7 @@ class HotPathsTest {
     try (ServerProcess server = Security.ACL.start(consul);
         Client client = Client.connect(server.http());
         var counter = new OperationCounter(directory, List.of(server))) {
-      String keyWithToken = KEY + "?token=" + Security.ACL.secret(0);
+      String keyWithToken = KEY + "?token=" + Security.ACL.secret();
       count("get-acl", counter, repeat(client, Requests.get("/v1/kv/" + keyWithToken)));
       count("put-acl", counter, write(client, Requests.put(keyWithToken)));
     }
@@ -148,7 +148,7 @@ class HotPathsTest {
 
   @Test
   void anIdleClusterWithDefaultSettingsStaysWithinItsBudgets() throws IOException {
-    try (SmallCluster cluster = SmallCluster.start(launcher(""));
+    try (SmallCluster cluster = SmallCluster.start(launcher(""), ServerProcess.DEFAULTS);
         var servers = new OperationCounter(directory, cluster.servers().all());
         var agent = new OperationCounter(directory, List.of(cluster.agent()))) {
       check("idle-three-servers", servers.countIdle(isWithin("idle-three-servers")));
