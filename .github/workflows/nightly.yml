@@ -40,6 +40,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates git kmod maven
       - uses: actions/checkout@v4
+        with: { fetch-depth: 0 } # the test of the upgrade builds the previous release
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v4
         with: { distribution: temurin, java-version: 25 }

@@ -1,6 +1,7 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.faults.node.Retry.succeed;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
+import org.consulkv.testkit.tier.LongFaultsOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +74,27 @@ class RetryableWritesTest {
     try (Cluster cluster = Cluster.start(folder, 3, settings)) {
       loseLeaders(cluster, cluster.startClientAgent(settings), this::registerAndDeregister);
 
+      assertThat(failures).isEmpty();
+      assertAppliedOnce(cluster);
+    }
+  }
+
+  /// No agent restarts after the finalization, so each has to notice it while it runs.
+  @LongFaultsOnly
+  @Test
+  void noRequestFailsOnceAnUpgradeIsFinalized() throws Exception {
+    Distribution older = Distribution.previous(folder);
+    try (Cluster cluster = Cluster.start(folder, 3, it -> it.running(older).secured(true))) {
+      Node client = cluster.startClientAgent(it -> it.running(older));
+      for (Node agent : cluster.withClientAgents(cluster.nodes())) {
+        agent.terminate();
+        agent.change(agent.settings().running(Distribution.current()));
+        agent.start();
+      }
+      client.awaitRegistered();
+      succeed("finalize", () -> client.client().post("/v1/operator/upgrade/finalize", ""));
+
+      loseLeaders(cluster, client, _ -> {});
       assertThat(failures).isEmpty();
       assertAppliedOnce(cluster);
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.network.Machine;
 import org.consulkv.faults.network.Network;
@@ -59,9 +60,21 @@ final class Deployment implements AutoCloseable {
 
   /// Starts the agents, and returns when all of them serve requests and have their tokens.
   static Deployment start(Path folder) {
+    Distribution distribution = Distribution.withRareFullSyncs(folder);
+    return start(folder, false, settings -> withAgentlessSetting(settings).running(distribution));
+  }
+
+  /// The same with TLS and gossip encryption, and without the setting for agentless registration.
+  ///
+  /// @param change changes the settings of each agent
+  static Deployment startSecured(Path folder, UnaryOperator<NodeSettings> change) {
+    return start(folder, true, change);
+  }
+
+  private static Deployment start(Path folder, boolean tls, UnaryOperator<NodeSettings> change) {
     var deployment = new Deployment(folder);
     try {
-      deployment.startAgents();
+      deployment.startAgents(tls, change);
       return deployment;
     } catch (AssertionError | RuntimeException e) {
       deployment.close();
@@ -69,10 +82,16 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  private void startAgents() {
-    Distribution distribution = Distribution.withRareFullSyncs(folder);
+  /// Changes only the settings of the servers of `dc1`.
+  static NodeSettings withAgentlessSetting(NodeSettings settings) {
+    return settings.name().startsWith("server")
+        ? settings.with("agentless", "{ enabled = true }")
+        : settings;
+  }
+
+  private void startAgents(boolean tls, UnaryOperator<NodeSettings> change) {
     for (int i = 0; i < NAMES.size(); i++) {
-      agents.add(new Node(settings(NAMES.get(i), network.machines().get(i)).running(distribution)));
+      agents.add(new Node(change.apply(settings(NAMES.get(i), network.machines().get(i), tls))));
     }
     start(agents);
     createPolicy(
@@ -91,26 +110,31 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  private NodeSettings settings(String name, Machine machine) {
+  private NodeSettings settings(String name, Machine machine, boolean tls) {
     List<String> servers = network.machines().stream().limit(3).map(Machine::address).toList();
     String tokens = "initial_management = \"%s\"".formatted(Credentials.TOKEN);
     NodeSettings settings;
     if (name.startsWith("server")) {
-      settings =
-          NodeSettings.member(name, machine.host(), folder, 3, servers)
-              .with("agentless", "{ enabled = true }");
+      settings = NodeSettings.member(name, machine.host(), folder, 3, servers).secured(tls);
     } else if (name.startsWith("client")) {
-      settings = NodeSettings.client(name, machine.host(), folder, servers);
+      settings = NodeSettings.client(name, machine.host(), folder, servers).secured(tls);
+      if (tls) {
+        // It needs a token for its first certificate. The one that it saves later takes precedence.
+        tokens += " agent = \"%s\"".formatted(Credentials.TOKEN);
+      }
     } else {
       tokens = "replication = \"%s\"".formatted(Credentials.TOKEN);
       settings =
           NodeSettings.member(name, machine.host(), folder, 1, List.of())
               .with("datacenter", "\"dc2\"")
               .with("retry_join_wan", "[\"" + String.join("\", \"", servers) + "\"]")
-              .with("retry_interval_wan", "\"1s\"");
+              .with("retry_interval_wan", "\"1s\"")
+              .secured(tls);
+      if (tls) {
+        settings = settings.with("tls", Credentials.tlsOfRemoteServer());
+      }
     }
     return settings
-        .secured(false)
         .on(PORTS)
         .with("primary_datacenter", "\"dc1\"")
         .with(

@@ -24,6 +24,7 @@ import org.consulkv.faults.discovery.Deployment.Token;
 import org.consulkv.faults.discovery.Instance.Expectation;
 import org.consulkv.faults.discovery.Observer.Sighting;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
 
 /// Checks the contract of discovery (`docs/reference/discovery.md`) under partial faults.
@@ -81,25 +82,36 @@ public final class DiscoveryChecker implements AutoCloseable {
     }
   }
 
-  private DiscoveryChecker(Deployment deployment, long seed) {
+  private DiscoveryChecker(Deployment deployment, long seed, List<ActivityChecker> activity) {
     this.deployment = deployment;
     this.seed = seed;
     random =
         new Random(new Random(seed).nextLong()); // the first numbers of similar seeds are close
     balancer = new Balancer(Reachability.of(deployment).readyAgents(), random.nextLong());
-    activity =
-        List.of(
-            new ActivityChecker(deployment.servers(), List.of(Subject.SERVICE, Subject.KEYS)),
-            new ActivityChecker(List.of(deployment.remote()), List.of(Subject.REMOTE_SERVICE)));
+    this.activity = activity;
   }
 
   /// Starts the agents, backends and observers, and returns when all answers are right.
   ///
   /// @param folder for the agents' data and logs
   public static DiscoveryChecker start(Path folder, long seed) {
-    var checker = new DiscoveryChecker(Deployment.start(folder), seed);
+    Deployment deployment = Deployment.start(folder);
+    List<ActivityChecker> activity =
+        List.of(
+            new ActivityChecker(deployment.servers(), List.of(Subject.SERVICE, Subject.KEYS)),
+            new ActivityChecker(List.of(deployment.remote()), List.of(Subject.REMOTE_SERVICE)));
+    return start(new DiscoveryChecker(deployment, seed, activity), true);
+  }
+
+  /// The same on agents whose state version has neither agentless instances nor an activity log.
+  /// The checker closes the deployment.
+  static DiscoveryChecker startBeforeUpgrade(Deployment deployment, long seed) {
+    return start(new DiscoveryChecker(deployment, seed, List.of()), false);
+  }
+
+  private static DiscoveryChecker start(DiscoveryChecker checker, boolean agentless) {
     try {
-      checker.startInstances();
+      checker.startInstances(agentless);
       checker.startObservers();
       checker.judge();
       return checker;
@@ -109,11 +121,13 @@ public final class DiscoveryChecker implements AutoCloseable {
     }
   }
 
-  private void startInstances() {
+  private void startInstances(boolean agentless) {
     for (Registration registration : Registration.values()) {
       if (registration.isAgentless()) {
-        addAgentless(registration);
-        addAgentless(registration);
+        if (agentless) {
+          addAgentless(registration);
+          addAgentless(registration);
+        }
       } else if (registration == Registration.JAVA_CLIENT) {
         // The servers' setting would make it agentless.
         deployment.clients().forEach(client -> add(registration, client));
@@ -138,22 +152,38 @@ public final class DiscoveryChecker implements AutoCloseable {
         new Instance("web-" + instances.size(), registration, balancer, deployment, journal));
   }
 
+  /// Starts an agentless instance of each kind, once the upgrade is finalized.
+  void startAgentlessInstances() {
+    int first = instances.size();
+    Stream.of(Registration.values()).filter(Registration::isAgentless).forEach(this::addAgentless);
+    List<Instance> added = instances.subList(first, instances.size());
+    added.forEach(Instance::start);
+    registerAliases(added);
+    judge();
+  }
+
+  private void registerAliases(List<Instance> of) {
+    Token token = deployment.createToken("alias", "discover");
+    for (Node agent : deployment.agents()) {
+      for (Instance instance : of) {
+        if (Lookup.ALIAS_CHECKS.isAvailable(instance.subject(), agent)) {
+          registerAlias(agent, instance, token);
+        }
+      }
+    }
+  }
+
   private void startObservers() {
     rotateObserverTokens();
     deployment.createPolicy("alias", "service \"alias\" { policy = \"write\" }");
-    Token aliasToken = deployment.createToken("alias", "discover");
+    registerAliases(instances);
     for (Node agent : deployment.agents()) {
-      List<Instance> aliased =
-          instances.stream()
-              .filter(it -> Lookup.ALIAS_CHECKS.isAvailable(it.subject(), agent))
-              .toList();
-      aliased.forEach(instance -> registerAlias(agent, instance, aliasToken));
       for (Lookup lookup : Lookup.values()) {
         var context =
             new Observer.Context(
                 () -> Objects.requireNonNull(tokens.get(lookup)).secret(),
                 () -> deployment.starts(agent),
-                aliased,
+                instances,
                 deployment,
                 violations::add,
                 (subject, reply) -> activity.forEach(it -> it.saw(subject, reply)));
@@ -268,6 +298,21 @@ public final class DiscoveryChecker implements AutoCloseable {
     if (!violations.isEmpty()) {
       throw new AssertionError(report(List.of()));
     }
+  }
+
+  /// Stops an agent and starts it with other settings. Checks the contract in between and after.
+  void restart(Node agent, NodeSettings settings) {
+    change();
+    deployment.terminate(agent);
+    journal.addFault("stopped " + Deployment.name(agent));
+    change();
+    judge();
+    agent.change(settings);
+    deployment.start(List.of(agent));
+    journal.addFault(
+        "started %s as %s".formatted(Deployment.name(agent), settings.distribution().executable()));
+    change();
+    judge();
   }
 
   /// Finds out which agents reach the leader, and leaves only those in the balancer.

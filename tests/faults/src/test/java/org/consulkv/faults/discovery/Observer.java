@@ -75,7 +75,7 @@ final class Observer {
   }
 
   /// @param agentStarts how often the agent was started
-  /// @param instances whose alias checks the agent has
+  /// @param instances all instances; the agent has alias checks for those of its datacenter
   /// @param violations receives the description of each answer that is never allowed
   /// @param consistentReplies receives each listing of a consistent blocking query
   record Context(

@@ -30,10 +30,6 @@ public final class Credentials {
   /// The settings for access control, TLS between agents and gossip encryption. Client agents use
   /// `auto_encrypt`.
   static Map<String, String> options(boolean server) {
-    String certificate =
-        server
-            ? "cert_file = \"%1$s/server.pem\" key_file = \"%1$s/server-key.pem\"".formatted(FOLDER)
-            : "";
     return Map.of(
         "acl",
         """
@@ -42,15 +38,28 @@ public final class Credentials {
         """
             .formatted(TOKEN),
         "tls",
-        """
-        { internal_rpc { ca_file = "%s/ca.pem" %s
-          verify_incoming = true verify_server_hostname = true } }
-        """
-            .formatted(FOLDER, certificate),
+        tls(server ? certificate("server") : ""),
         "auto_encrypt",
         server ? "{ allow_tls = true }" : "{ tls = true }",
         "encrypt",
         '"' + Base64.getEncoder().encodeToString(GOSSIP_KEY.toArray()) + '"');
+  }
+
+  /// The setting `tls` for a server of the datacenter `dc2`.
+  public static String tlsOfRemoteServer() {
+    return tls(certificate("remote"));
+  }
+
+  private static String tls(String certificate) {
+    return """
+    { internal_rpc { ca_file = "%s/ca.pem" %s
+      verify_incoming = true verify_server_hostname = true } }
+    """
+        .formatted(FOLDER, certificate);
+  }
+
+  private static String certificate(String role) {
+    return "cert_file = \"%1$s.pem\" key_file = \"%1$s-key.pem\"".formatted(FOLDER.resolve(role));
   }
 
   /// The settings of a client agent of Consul 1.7 that replace `acl` and `tls`.
@@ -97,10 +106,10 @@ public final class Credentials {
               CertificateRequest.ofAuthority("Test CA", life),
               authority.getPublic(),
               InstantSource.system()));
-      for (String role : List.of("server", "client")) {
+      for (String role : List.of("server", "client", "remote")) {
         KeyPair keys = Issuer.newKeys();
-        var request =
-            CertificateRequest.ofAgent(role, List.of(role + ".dc1.consul"), List.of(), life);
+        String name = role.equals("remote") ? "server.dc2.consul" : role + ".dc1.consul";
+        var request = CertificateRequest.ofAgent(role, List.of(name), List.of(), life);
         write(
             folder.resolve(role + ".pem"),
             issuer.sign(request, keys.getPublic(), InstantSource.system()));

@@ -7,6 +7,8 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -43,10 +45,13 @@ public record Distribution(Path executable, Map<String, String> environment, boo
   }
 
   /// The release from which the current build is upgraded: the directory in the system property
-  /// `consul.previous.dist`, or else [#withFirstStateVersion].
+  /// `consul.previous.dist`, or else the current build with the latest state version of that
+  /// release.
   public static Distribution previous(Path scratch) {
     String folder = System.getProperty("consul.previous.dist");
-    return folder == null ? withFirstStateVersion(scratch) : in(Path.of(folder).toAbsolutePath());
+    return folder == null
+        ? withLatestStateVersion("OF_PREVIOUS_RELEASE", scratch.resolve("previous-state-version"))
+        : in(Path.of(folder).toAbsolutePath());
   }
 
   /// The current build, except that `StateVersion.latest` returns 1. So it behaves as a release
@@ -54,14 +59,23 @@ public record Distribution(Path executable, Map<String, String> environment, boo
   ///
   /// @param scratch receives the changed class, which precedes the jars on the class path
   public static Distribution withFirstStateVersion(Path scratch) {
+    return withLatestStateVersion("FIRST", scratch.resolve("first-state-version"));
+  }
+
+  /// @param constant the name of a constant in `StateVersion`
+  private static Distribution withLatestStateVersion(String constant, Path classes) {
     return withChangedClass(
-        scratch.resolve("first-state-version"),
+        classes,
         "org/consulkv/state/StateVersion.class",
         ClassTransform.transformingMethodBodies(
             method -> method.methodName().equalsString("latest"),
             (code, element) -> {
               if (element instanceof ReturnInstruction) {
-                code.pop().iconst_1();
+                code.pop()
+                    .getstatic(
+                        ClassDesc.of("org.consulkv.state.StateVersion"),
+                        constant,
+                        ConstantDescs.CD_int);
               }
               code.with(element);
             }));

@@ -104,6 +104,12 @@ public record NodeSettings(
     return new NodeSettings(name, host, ports, dataDir, log, changed, distribution, javaOptions);
   }
 
+  public NodeSettings without(String key) {
+    var changed = new TreeMap<>(options);
+    changed.remove(key);
+    return new NodeSettings(name, host, ports, dataDir, log, changed, distribution, javaOptions);
+  }
+
   /// The same with or without access control, TLS between agents and gossip encryption.
   public NodeSettings secured(boolean secure) {
     if (!secure && !isSecured()) {
