@@ -14,7 +14,6 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.membership.pool.ClusterMembership;
-import org.consulkv.membership.pool.MemberTags;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
@@ -162,8 +161,6 @@ record ClusterNode(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
 
-    server.detectOlderServers(
-        () -> node.servers().anyMatch(it -> MemberTags.runsRelease20(it.tags())));
     AclReplication.start(server, operations, tokens, dependencies.timers());
     server.failOverTo(QueryFailover.through(operations, cluster::datacenters));
     return new ClusterNode(

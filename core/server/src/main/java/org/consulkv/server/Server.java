@@ -3,7 +3,6 @@ package org.consulkv.server;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -34,7 +33,6 @@ import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.ReplicaStatus;
-import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -268,11 +266,6 @@ public final class Server implements AutoCloseable {
 
   public void configureRemovalBrake(BrakeSettings settings) {
     capability(Removals.class).configure(settings);
-  }
-
-  /// As [Replication#detectOlderServers].
-  public void detectOlderServers(BooleanSupplier present) {
-    capability(Replication.class).detectOlderServers(present);
   }
 
   /// Lets prepared queries fail over to other datacenters.

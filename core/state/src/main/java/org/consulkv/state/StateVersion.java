@@ -36,6 +36,9 @@ public final class StateVersion {
   /// A rollback restarts a key's TTL check whatever the caller may do to nodes. Since 2.1.0.
   public static final int RESTORED_TTL_CHECKS = 3;
 
+  /// A secondary datacenter uses replicated data only after a complete round. Since 2.1.0.
+  public static final int REPLICATION_MARKERS = 3;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 2;

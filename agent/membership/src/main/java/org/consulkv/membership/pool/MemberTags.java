@@ -192,11 +192,6 @@ public final class MemberTags {
     return tags.containsKey(RELEASE) && !tags.containsKey(PROTOCOL);
   }
 
-  /// Whether the member runs a release 2.0.x of this program.
-  public static boolean runsRelease20(Map<String, String> tags) {
-    return tags.getOrDefault(RELEASE, "").startsWith("2.0.");
-  }
-
   /// Whether the member is a server of HashiCorp Consul.
   static boolean isForeignServer(Map<String, String> tags) {
     return isServer(tags) && !tags.containsKey(OWN_PROTOCOL);

@@ -2,9 +2,9 @@ package org.consulkv.server.engine.log;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue;
@@ -18,14 +18,13 @@ import org.consulkv.state.radix.WatchSet;
 /// entry, the _marker_. So all servers agree, also after a restart and while the primary datacenter
 /// is down. The marker names the primary datacenter, and does not count for another one.
 ///
-/// Servers of release 2.0 write no marker, and their leader deletes those that exist. While there
-/// is such a server, the data therefore counts as complete.
+/// Servers of release 2.0 write no marker, and their leader deletes those that exist. So the data
+/// of a datacenter that was upgraded counts as complete until the upgrade is finalized.
 ///
 /// Threading: thread-safe.
 public final class Replication {
   private final String datacenter;
   private final String primary;
-  private volatile BooleanSupplier hasOlderServer = () -> false;
 
   /// The data that secondary datacenters replicate.
   public enum Data {
@@ -51,14 +50,10 @@ public final class Replication {
     this.primary = primary;
   }
 
-  /// Sets the test for a server of release 2.0 in this datacenter.
-  public void detectOlderServers(BooleanSupplier test) {
-    hasOlderServer = test;
-  }
-
   /// Whether reads may use this data of the state.
   public boolean isComplete(Data data, Snapshot state) {
-    return missingMarkers(data, state).isEmpty() || hasOlderServer.getAsBoolean();
+    boolean predatesMarkers = !state.isNew() && state.version() < StateVersion.REPLICATION_MARKERS;
+    return predatesMarkers || missingMarkers(data, state).isEmpty();
   }
 
   /// @throws ApiException unless the data [is complete][#isComplete]
