@@ -188,14 +188,14 @@ meth public org.consulkv.client.ConsulClient$Builder tlsVerify(boolean)
 meth public org.consulkv.client.ConsulClient$Builder token(java.lang.String)
 meth public org.consulkv.client.ConsulClient$Builder tokenFile(java.nio.file.Path)
 supr java.lang.Object
-hfds addresses,basicAuth,environment,http,onError,scope,stateDirectory,timeout,tls,token,tokenFile
+hfds MAX_PORT,addresses,basicAuth,environment,http,onError,scope,stateDirectory,timeout,tls,token,tokenFile
 
 CLSS public final org.consulkv.client.ConsulException
 innr public final static !enum Kind
 meth public int status()
 meth public org.consulkv.client.ConsulException$Kind kind()
 supr java.lang.RuntimeException
-hfds MAX_CAUSES,TOO_MANY_REQUESTS,kind,retryAfter,status
+hfds CONNECTION_LIMIT,MAX_CAUSES,TOO_MANY_REQUESTS,kind,retryAfter,status
 
 CLSS public final static !enum org.consulkv.client.ConsulException$Kind
  outer org.consulkv.client.ConsulException
@@ -221,7 +221,7 @@ meth public java.util.concurrent.CompletableFuture<org.consulkv.client.FencedLoc
 meth public long fence()
 meth public void close()
 supr java.lang.Object
-hfds RETRY_DELAY,ended,fence,monitor,session
+hfds RETRY_DELAY,ended,fence,lost,monitor,session
 
 CLSS public final org.consulkv.client.Kv
 meth public !varargs org.consulkv.client.TxnResult transaction(org.consulkv.client.KvOperation[])
@@ -241,7 +241,9 @@ meth public java.util.Optional<java.lang.String> getText(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvHealth> health(java.lang.String)
 meth public org.consulkv.client.Kv withConsistency(org.consulkv.client.Consistency)
+meth public org.consulkv.client.Kv withMessage(java.lang.String)
 meth public org.consulkv.client.KvHistory history()
+meth public org.consulkv.client.KvPrefixes prefixes(java.util.List<java.lang.String>)
 meth public org.consulkv.client.PassingKeys passing()
 meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulkv.client.KvOperation>)
 meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulkv.client.KvOperation>,java.util.List<org.consulkv.client.KvOperation>,java.util.List<org.consulkv.client.KvOperation>)
@@ -255,7 +257,7 @@ meth public void put(java.lang.String,java.lang.String)
 meth public void put(java.lang.String,java.lang.String,java.time.Duration)
 meth public void put(java.lang.String,java.lang.String,org.consulkv.client.KvBinding)
 supr java.lang.Object
-hfds reads,transport
+hfds message,reads,transport
 
 CLSS public final org.consulkv.client.KvBinding
 fld public final static java.lang.String VALUE = "{value}"
@@ -340,6 +342,7 @@ supr java.lang.Enum<org.consulkv.client.KvHealth$Status>
 CLSS public final org.consulkv.client.KvHistory
 innr public final static Change
 meth public java.util.List<org.consulkv.client.KvHistory$Change> changes(java.lang.String,int)
+meth public java.util.Map<java.lang.Long,java.lang.String> authors(java.lang.String,int)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String,java.time.Duration)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String,long)
 supr java.lang.Object
@@ -379,6 +382,14 @@ meth public static org.consulkv.client.KvOperation put(java.lang.String,java.lan
 supr java.lang.Object
 hfds dependsOnAgent,fields,verb
 
+CLSS public final org.consulkv.client.KvPrefixes
+meth public java.util.List<org.consulkv.client.KvEntry> load()
+meth public org.consulkv.client.Subscription watch(java.util.List<org.consulkv.client.KvEntry>,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
+meth public org.consulkv.client.Subscription watch(java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
+supr java.lang.Object
+hfds prefixes,reads,stateName,targets,transaction
+hcls Follower,Snapshot
+
 CLSS public final org.consulkv.client.LoadBalancer
 innr public abstract interface static Call
 innr public final static Options
@@ -392,7 +403,7 @@ meth public void close()
 meth public void failed(org.consulkv.client.ServiceInstance)
 meth public void succeeded(org.consulkv.client.ServiceInstance)
 supr java.lang.Object
-hfds instances,name,selector,watch
+hfds candidates,emptyGracePeriod,lease,selector
 
 CLSS public abstract interface static org.consulkv.client.LoadBalancer$Call<%0 extends java.lang.Object, %1 extends java.lang.Exception>
  outer org.consulkv.client.LoadBalancer
@@ -402,6 +413,7 @@ meth public abstract {org.consulkv.client.LoadBalancer$Call%0} run(org.consulkv.
 CLSS public final static org.consulkv.client.LoadBalancer$Options
  outer org.consulkv.client.LoadBalancer
 cons public init(java.lang.String,int,java.time.Duration,java.time.Duration,java.time.Duration)
+cons public init(java.lang.String,int,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration)
 fld public final static org.consulkv.client.LoadBalancer$Options DEFAULT
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
@@ -409,14 +421,20 @@ meth public final java.lang.String toString()
 meth public int failureLimit()
 meth public java.lang.String zone()
 meth public java.time.Duration ejectionTime()
+meth public java.time.Duration emptyGracePeriod()
+meth public java.time.Duration idleTimeout()
 meth public java.time.Duration maxEjectionTime()
 meth public java.time.Duration slowStart()
+meth public java.time.Duration stallTime()
 meth public org.consulkv.client.LoadBalancer$Options withEjectionTime(java.time.Duration,java.time.Duration)
+meth public org.consulkv.client.LoadBalancer$Options withEmptyGracePeriod(java.time.Duration)
 meth public org.consulkv.client.LoadBalancer$Options withFailureLimit(int)
+meth public org.consulkv.client.LoadBalancer$Options withIdleTimeout(java.time.Duration)
 meth public org.consulkv.client.LoadBalancer$Options withSlowStart(java.time.Duration)
+meth public org.consulkv.client.LoadBalancer$Options withStallTime(java.time.Duration)
 meth public org.consulkv.client.LoadBalancer$Options withZone(java.lang.String)
 supr java.lang.Record
-hfds ejectionTime,failureLimit,maxEjectionTime,slowStart,zone
+hfds ejectionTime,emptyGracePeriod,failureLimit,idleTimeout,maxEjectionTime,slowStart,stallTime,zone
 
 CLSS public final org.consulkv.client.Locks
 innr public abstract interface static LeaderListener
@@ -458,6 +476,16 @@ meth public org.consulkv.client.FencedLock acquire() throws java.lang.Interrupte
 supr java.lang.Object
 hfds permits,prefix
 
+CLSS public final org.consulkv.client.OutlierDetector<%0 extends java.lang.Object>
+cons public init(org.consulkv.client.LoadBalancer$Options)
+meth public <%0 extends java.lang.Object> java.util.List<{%%0}> available(java.util.List<{%%0}>,java.util.function.Function<? super {%%0},? extends {org.consulkv.client.OutlierDetector%0}>)
+meth public void failed({org.consulkv.client.OutlierDetector%0})
+meth public void started({org.consulkv.client.OutlierDetector%0})
+meth public void succeeded({org.consulkv.client.OutlierDetector%0})
+supr java.lang.Object
+hfds clockNanos,histories,options
+hcls History
+
 CLSS public final org.consulkv.client.PassingKeys
 meth public java.util.List<org.consulkv.client.KvEntry> list(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String)
@@ -470,15 +498,32 @@ supr java.lang.Object
 hfds ADDRESS,MAX_PORT,reads
 
 CLSS public abstract interface org.consulkv.client.Registration
+innr public final static HttpCheck
 innr public final static Options
 intf org.consulkv.client.Subscription
 meth public abstract boolean isRegistered()
 meth public abstract void close()
 meth public abstract void update()
+meth public boolean isReplaced()
+
+CLSS public final static org.consulkv.client.Registration$HttpCheck
+ outer org.consulkv.client.Registration
+cons public init(java.net.URI,java.time.Duration,java.time.Duration,boolean)
+meth public boolean tlsSkipVerify()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.net.URI url()
+meth public java.time.Duration interval()
+meth public java.time.Duration timeout()
+meth public static org.consulkv.client.Registration$HttpCheck of(java.net.URI)
+supr java.lang.Record
+hfds interval,timeout,tlsSkipVerify,url
 
 CLSS public final static org.consulkv.client.Registration$Options
  outer org.consulkv.client.Registration
 cons public init(java.time.Duration,java.time.Duration,java.util.function.BooleanSupplier)
+cons public init(java.time.Duration,java.time.Duration,java.util.function.BooleanSupplier,org.consulkv.client.Registration$HttpCheck)
 fld public final static org.consulkv.client.Registration$Options DEFAULT
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
@@ -486,11 +531,13 @@ meth public final java.lang.String toString()
 meth public java.time.Duration drain()
 meth public java.time.Duration ttl()
 meth public java.util.function.BooleanSupplier health()
+meth public org.consulkv.client.Registration$HttpCheck httpCheck()
 meth public org.consulkv.client.Registration$Options withDrain(java.time.Duration)
 meth public org.consulkv.client.Registration$Options withHealth(java.util.function.BooleanSupplier)
+meth public org.consulkv.client.Registration$Options withHttpCheck(org.consulkv.client.Registration$HttpCheck)
 meth public org.consulkv.client.Registration$Options withTtl(java.time.Duration)
 supr java.lang.Record
-hfds drain,health,ttl
+hfds drain,health,httpCheck,ttl
 
 CLSS public final org.consulkv.client.ServiceChanges
 cons public init(long,boolean,java.util.Map<org.consulkv.client.ServiceChanges$Id,org.consulkv.client.ServiceInstance>,java.util.Set<org.consulkv.client.ServiceChanges$Id>)
@@ -557,9 +604,14 @@ meth public !varargs org.consulkv.client.LoadBalancer balancer(java.lang.String,
 meth public !varargs org.consulkv.client.LoadBalancer balancer(java.lang.String,org.consulkv.client.LoadBalancer$Options,java.lang.String[])
 meth public !varargs org.consulkv.client.Watch stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.ServiceChanges>,java.lang.String[])
 meth public !varargs org.consulkv.client.Watch watch(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.ServiceInstance>>,java.lang.String[])
+meth public !varargs org.consulkv.client.Watch watchCandidates(java.lang.String,java.time.Duration,java.util.function.Consumer<? super java.util.List<org.consulkv.client.ServiceInstance>>,java.lang.String[])
+meth public !varargs org.consulkv.client.Watch watchCandidates(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.ServiceInstance>>,java.lang.String[])
 meth public org.consulkv.client.Registration register(org.consulkv.client.ServiceInstance)
 meth public org.consulkv.client.Registration register(org.consulkv.client.ServiceInstance,org.consulkv.client.Registration$Options)
+meth public org.consulkv.client.Registration registerAgentless(org.consulkv.client.ServiceInstance)
+meth public org.consulkv.client.Registration registerAgentless(org.consulkv.client.ServiceInstance,org.consulkv.client.Registration$Options)
 meth public org.consulkv.client.Services withConsistency(org.consulkv.client.Consistency)
+meth public org.consulkv.client.Watch watchNames(java.util.function.Consumer<? super java.util.List<java.lang.String>>)
 supr java.lang.Object
 hfds reads
 

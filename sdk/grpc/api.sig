@@ -90,12 +90,13 @@ meth public abstract java.lang.annotation.ElementType[] value()
 CLSS public final org.consulkv.grpc.ConsulNameResolverProvider
 cons public init()
 cons public init(org.consulkv.client.ConsulClient)
+cons public init(org.consulkv.client.ConsulClient,java.time.Duration)
 meth protected boolean isAvailable()
 meth protected int priority()
 meth public io.grpc.NameResolver newNameResolver(java.net.URI,io.grpc.NameResolver$Args)
 meth public java.lang.String getDefaultScheme()
 supr io.grpc.NameResolverProvider
-hfds LOADED_PRIORITY,REGISTERED_PRIORITY,SCHEME,TAG,client,priority
+hfds LOADED_PRIORITY,REGISTERED_PRIORITY,SCHEME,TAG,client,emptyGracePeriod,priority
 
 CLSS abstract interface org.consulkv.grpc.package-info
  anno 0 org.jspecify.annotations.NullMarked()

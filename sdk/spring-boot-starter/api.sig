@@ -50,7 +50,7 @@ intf java.lang.AutoCloseable
 meth public org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier supplier(java.lang.String)
 meth public void close()
 supr java.lang.Object
-hfds observers,services,tags,watches
+hfds ejections,observers,options,services,settings,watches
 
 CLSS abstract interface org.consulkv.spring.package-info
  anno 0 org.jspecify.annotations.NullMarked()
