@@ -840,12 +840,13 @@
         </plugins>
       </build>
     </profile>
-    <!-- What Maven Central requires; docs/internals/releasing.md has the commands. -->
+    <!-- What Maven Central requires; release/libraries/build selects this profile. -->
     <profile>
       <id>release</id>
       <properties>
         <attachments.phase>package</attachments.phase>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <!-- Every jar needs a Javadoc jar. That of an internal module has only a note. The public libraries set `none`. -->
+        <internal.javadoc.phase>package</internal.javadoc.phase>
       </properties>
       <build>
         <plugins>
@@ -863,6 +864,24 @@
                       <property>release.url</property>
                     </requireProperty>
                   </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>internal-javadoc</id>
+                <phase>${internal.javadoc.phase}</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${maven.multiModuleProjectDirectory}/release/libraries/internal-javadoc</classesDirectory>
+                  <archive combine.self="override"/>
                 </configuration>
               </execution>
             </executions>
@@ -898,10 +917,9 @@
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.sonatype.central</groupId>
-            <artifactId>central-publishing-maven-plugin</artifactId>
-            <version>0.12.0</version>
-            <extensions>true</extensions>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
           </plugin>
         </plugins>
       </build>

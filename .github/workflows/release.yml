@@ -71,18 +71,19 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-          server-id: central
-          server-username: CENTRAL_USERNAME
-          server-password: CENTRAL_PASSWORD
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
+      - name: Build and sign the libraries
+        run: release/libraries/build "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+        env:
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
       - name: Upload the libraries for review
-        run: >
-          mvn -B deploy -Prelease "-Drelease.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -DskipTests
-          -pl sdk/bom,sdk/grpc,sdk/junit,sdk/spring-boot-starter -am
+        run: |
+          token=$(printf %s "$CENTRAL_USERNAME:$CENTRAL_PASSWORD" | base64 --wrap=0)
+          curl --fail-with-body --header @- --form bundle=@target/libraries/bundle.zip \
+            'https://central.sonatype.com/api/v1/publisher/upload?publishingType=USER_MANAGED' <<<"Authorization: Bearer $token"
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
-          MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
 
       - name: Push the image for both processors
         run: |

@@ -14,6 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <internal.javadoc.phase>none</internal.javadoc.phase>
     <!-- ModiTect refuses the jar of an earlier build, which already has a descriptor. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>

@@ -13,6 +13,7 @@
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <internal.javadoc.phase>none</internal.javadoc.phase>
     <!-- ModiTect refuses the jar of an earlier build, which already has a descriptor. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- EmbeddedAgentTest clears soft references by asking for an array that is larger than the heap. -->

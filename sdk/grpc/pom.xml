@@ -14,6 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <internal.javadoc.phase>none</internal.javadoc.phase>
   </properties>
 
   <dependencies>

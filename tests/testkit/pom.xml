@@ -11,6 +11,10 @@
   <name>consul-kv-testkit</name>
   <description>Virtual time, seeded tests, an in-memory replicated log</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
