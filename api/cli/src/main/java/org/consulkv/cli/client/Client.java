@@ -144,6 +144,7 @@ public final class Client {
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong anonymousEmptyReads = new AtomicLong();
     private volatile boolean any;
+    private volatile boolean attempted;
     private volatile boolean written;
     private volatile boolean filtered;
     private volatile boolean noted;
@@ -187,6 +188,7 @@ public final class Client {
     }
 
     ClientError failed(RequestFailure failure) {
+      attempted = true;
       failureListener.accept(failure);
       return new ClientError(failure.message(), failure.status());
     }
@@ -231,7 +233,12 @@ public final class Client {
       }
     }
 
-    /// Whether there was any request.
+    /// Whether there was any request, also one without a response.
+    public boolean anyAttempt() {
+      return any || attempted;
+    }
+
+    /// Whether any request had a response.
     public boolean any() {
       return any;
     }

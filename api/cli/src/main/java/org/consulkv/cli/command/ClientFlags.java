@@ -137,7 +137,7 @@ public final class ClientFlags {
 
   /// Marks the flags as unused that applied to none of a command's requests.
   void recordUse(Client.Usage usage) {
-    if (!usage.any()) {
+    if (!usage.anyAttempt()) {
       for (Flag flag :
           List.of(
               address, token, tokenFile, caFile, caPath, clientCert, clientKey, tlsServerName)) {

@@ -185,6 +185,14 @@ class ServicesCommandsTest {
   }
 
   @Test
+  @IntegrationTier
+  void reportsNoOptionAsUnusedWhileTheAgentIsAway() {
+    String line = "services run -name=web -http-addr=127.0.0.1:1 -token=secret -- true";
+    assertThat(shell.run(line.split(" "))).isZero();
+    assertThat(shell.err()).contains("will retry").doesNotContain("has no effect");
+  }
+
+  @Test
   void warnsOfACheckWhoseUrlHasNoScheme(@TempDir Path folder) throws IOException {
     agent.on("PUT /v1/agent/service/register", 200, "");
     Path file =
