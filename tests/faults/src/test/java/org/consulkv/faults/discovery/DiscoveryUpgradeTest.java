@@ -75,7 +75,8 @@ class DiscoveryUpgradeTest {
   }
 
   /// The logs are short, so that servers load and receive snapshots of the other release. A client
-  /// agent that left would be removed from the catalog, with the sessions of the workload.
+  /// agent that left would be removed from the catalog, with the sessions of the workload. With
+  /// faster elections, TLS handshakes on a busy machine would keep the servers without a leader.
   private Deployment startPreviousRelease() {
     Distribution older = Distribution.previous(folder);
     return Deployment.startSecured(
@@ -84,6 +85,7 @@ class DiscoveryUpgradeTest {
             settings
                 .running(older)
                 .with("leave_on_terminate", "false")
+                .with("performance", "{ raft_multiplier = 5 }")
                 .with("raft_snapshot_threshold", "100")
                 .with("raft_snapshot_interval", "\"5s\"")
                 .with("raft_trailing_logs", "50"));
