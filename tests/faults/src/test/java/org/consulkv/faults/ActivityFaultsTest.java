@@ -62,28 +62,28 @@ class ActivityFaultsTest {
       await(
           "the failure",
           () -> read(watched).contains("web on " + agent.settings().name() + " failed: "));
-      Node winner = cluster.leader();
-      Duration outage = loseTheMajority(cluster, winner);
+      Node leader = cluster.leader();
+      Duration outage = loseTheMajority(cluster, leader);
       Process _ = startBackend(agent);
       succeed("restore the key", () -> agent.client().put("/v1/kv/app/color", "blue"));
 
-      String name = winner.settings().name();
+      String name = leader.settings().name();
       assertThat(run(agent, "activity"))
           .containsSubsequence(
               "Instance web on " + agent.settings().name() + " was registered",
               "became healthy",
               "Key app/color was created",
               "Instance web on " + agent.settings().name() + " failed: ",
-              name + " became the leader again, after ",
+              " became the leader",
               " without a leader",
-              ": restarted: ",
               "Instance web on ",
               "Key app/color was updated")
           .doesNotContain("green");
       List<JsonNode> elections = rows(agent, "?filter=Kind==leader");
       assertThat(elections)
           .anySatisfy(row -> {
-            assertThat(row.path("To").asText()).isEqualTo(name);
+            assertThat(row.path("Reason").asText())
+                .containsPattern("(restarted|not back yet): .*" + name);
             assertThat(GoDuration.parse(row.path("Leaderless").asText("0s")))
                 .isGreaterThanOrEqualTo(outage);
           });
@@ -92,7 +92,7 @@ class ActivityFaultsTest {
   }
 
   /// Kills the leader and a follower, and starts them again. The survivor lacks the last write, so
-  /// the former leader wins, although only the survivor knows for how long there was none.
+  /// a restarted server usually wins, although only the survivor knows for how long there was none.
   ///
   /// @return a time for which there certainly was no leader
   private static Duration loseTheMajority(Cluster cluster, Node leader) {
