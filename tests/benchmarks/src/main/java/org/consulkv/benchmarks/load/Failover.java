@@ -20,6 +20,9 @@ final class Failover implements Scenario {
   private static final int KILLS = Integer.getInteger("kills", 10);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+  /// The longest wait for a restarted server to compile its code, which would delay an election.
+  private static final Duration SETTLE = Duration.ofSeconds(4);
+
   /// Each held write occupies a connection, and an agent accepts 200 from one address.
   private static final int CONNECTIONS = 160;
 
@@ -53,14 +56,14 @@ final class Failover implements Scenario {
       try (ClientLoop loop = new ClientLoop(agent, Security.NONE, CONNECTIONS)) {
         var probes = new Probes(loop, agent.put("bench/probe"));
         probes.warmUp();
-        Watchers.awaitQuiet(cluster.all());
+        Watchers.awaitQuiet(cluster.all(), SETTLE);
         long start = System.nanoTime();
         loss.inflict(leader);
         millis.add(probes.untilWritten(start).toMillis());
       }
       leader.killAndRestart();
       cluster.awaitComplete();
-      Watchers.awaitQuiet(cluster.all());
+      Watchers.awaitQuiet(cluster.all(), SETTLE);
     }
     List<Long> sorted = millis.stream().sorted().toList();
     double median = (sorted.get((KILLS - 1) / 2) + sorted.get(KILLS / 2)) / 2.0;

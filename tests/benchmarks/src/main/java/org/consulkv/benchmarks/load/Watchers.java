@@ -2,6 +2,7 @@ package org.consulkv.benchmarks.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -96,16 +97,19 @@ record Watchers(
 
   /// Waits until the server uses no CPU time, so that all queries are waiting.
   static void awaitQuiet(ServerProcess server) throws IOException {
-    awaitQuiet(List.of(server));
+    awaitQuiet(List.of(server), Duration.ofMinutes(2));
   }
 
-  static void awaitQuiet(List<ServerProcess> servers) throws IOException {
+  /// Waits until the servers use almost no CPU time, or for at most the timeout.
+  static void awaitQuiet(List<ServerProcess> servers, Duration timeout) throws IOException {
+    long start = System.nanoTime();
     double before;
     double after = Throughput.cpuSeconds(servers);
     do {
       before = after;
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(QUIET_MILLIS));
       after = Throughput.cpuSeconds(servers);
-    } while (after - before > 0.015 * servers.size());
+    } while (after - before > 0.015 * servers.size()
+        && System.nanoTime() - start < timeout.toNanos());
   }
 }
