@@ -141,6 +141,8 @@ public final class SystemTimers implements Timers, AutoCloseable {
       if (task != null) {
         try {
           task.run();
+        } catch (RuntimeException thrown) {
+          AsyncErrors.report(thrown);
         } catch (Throwable thrown) { // a failing task must not stop the others
           thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +68,12 @@ class SystemTimersTest {
         Duration.ZERO,
         () -> {
           Thread.currentThread().setUncaughtExceptionHandler((_, thrown) -> reported.add(thrown));
-          timers.after(Duration.ofMillis(5), ran::countDown);
+          timers.after(
+              Duration.ZERO,
+              () -> {
+                timers.after(Duration.ofMillis(5), ran::countDown);
+                throw new RejectedExecutionException("as by an event loop that has stopped");
+              });
           throw failure;
         });
     assertThat(ran.await(20, SECONDS)).isTrue();
