@@ -205,6 +205,6 @@ class ActivityFaultsTest {
   }
 
   private static void await(String what, BooleanSupplier condition) {
-    Await.until(TimeLimits.HANG, condition::getAsBoolean, () -> what);
+    Await.until(TimeLimits.HANG, condition, () -> what);
   }
 }

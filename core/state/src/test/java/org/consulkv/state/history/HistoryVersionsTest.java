@@ -48,7 +48,7 @@ class HistoryVersionsTest {
     long plain = bytesAfterWrite(2, "", "");
 
     assertThat(bytesAfterWrite(2, "Alice", "why")).isEqualTo(plain);
-    assertThat(bytesAfterWrite(3, "Alice", "why")).isEqualTo(plain + 2 * "Alicewhy".length());
+    assertThat(bytesAfterWrite(3, "Alice", "why")).isEqualTo(plain + 2L * "Alicewhy".length());
   }
 
   @ParameterizedTest

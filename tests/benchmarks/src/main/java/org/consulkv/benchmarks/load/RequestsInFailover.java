@@ -133,7 +133,7 @@ final class RequestsInFailover implements Scenario {
         }
       }
       callers.forEach(Future::resultNow);
-      long unexplained = counter.read().value() - acknowledged.size();
+      long unexplained = counter.read().value() - Set.copyOf(acknowledged).size();
       if (unexplained < 0 || unexplained > failedWrites.get()) {
         wrong.incrementAndGet();
       }

@@ -48,7 +48,7 @@ class DiscoveryUpgradeTest {
     try (var checker = DiscoveryChecker.startBeforeUpgrade(deployment, seed);
         Load load = Load.startOn(localAgents(deployment), CLIENTS, seed)) {
       List<Node> agents = concat(allServers(deployment), deployment.clients());
-      restart(checker, agents, upgrade());
+      restart(checker, agents, DiscoveryUpgradeTest::upgraded);
       restart(checker, agents.reversed(), downgrade());
 
       assertNothingIsLost(deployment, load);
@@ -60,7 +60,10 @@ class DiscoveryUpgradeTest {
     Deployment deployment = startPreviousRelease();
     try (var checker = DiscoveryChecker.startBeforeUpgrade(deployment, seed);
         Load load = Load.startOn(localAgents(deployment), CLIENTS, seed)) {
-      restart(checker, concat(deployment.clients(), allServers(deployment).reversed()), upgrade());
+      restart(
+          checker,
+          concat(deployment.clients(), allServers(deployment).reversed()),
+          DiscoveryUpgradeTest::upgraded);
 
       for (Node agent : List.of(deployment.clients().getFirst(), deployment.remote())) {
         assertThat(agent.client().get("/v1/activity").reply().status()).isEqualTo(400);
@@ -91,8 +94,8 @@ class DiscoveryUpgradeTest {
                 .with("raft_trailing_logs", "50"));
   }
 
-  private static UnaryOperator<NodeSettings> upgrade() {
-    return settings -> Deployment.withAgentlessSetting(settings).running(Distribution.current());
+  private static NodeSettings upgraded(NodeSettings settings) {
+    return Deployment.withAgentlessSetting(settings).running(Distribution.current());
   }
 
   private UnaryOperator<NodeSettings> downgrade() {
