@@ -391,7 +391,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   }
 
   private void stopApplying() {
-    stop("applying a command failed");
+    stop("the log has stopped after an error");
     supervisor.preventRestart();
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -47,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class RatisNode<R> implements EarlyElection.Voter {
+  private static final Duration APPLY_CHECK_INTERVAL = Duration.ofMillis(5);
+
   private final RatisLogConfig config;
   private final RaftServer server;
   private final RatisStateMachine<R> machine;
@@ -371,11 +374,22 @@ public final class RatisNode<R> implements EarlyElection.Voter {
   /// Blocks until the committed entries are applied and the files are closed.
   public void close() throws IOException {
     machine.prepareClose();
+    awaitIdleApplyThread();
     try (var idle = new IdleLogWriter()) {
       machine.logWriter().ifPresent(writer -> idle.endAfter(division.getRaftLog(), writer));
       server.close();
     }
     machine.awaitClosed(); // if Ratis has begun to close itself, it has returned at once
+  }
+
+  /// After a failed write, Ratis closes the log. The apply thread then fails to read its next entry
+  /// and closes the server, which hangs if another thread has begun to close it.
+  private void awaitIdleApplyThread() {
+    while (machine.hasFailedWrite()
+        && !machine.isClosed()
+        && division.getInfo().getLastAppliedIndex() < commitIndex()) {
+      LockSupport.parkNanos(APPLY_CHECK_INTERVAL.toNanos());
+    }
   }
 
   /// Committed entries are still applied while the server closes, so their batches wait for the

@@ -134,6 +134,10 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     closed.join();
   }
 
+  boolean isClosed() {
+    return closed.isDone();
+  }
+
   /// Must precede every call that closes the server. It may be repeated.
   void prepareClose() {
     if (phase.compareAndExchange(Phase.RUNNING, Phase.CLOSING) == Phase.FAILED) {

@@ -113,7 +113,7 @@ public final class RatisSupervisor<R> {
 
   private volatile boolean closed;
 
-  /// Applying a command failed: no server may be started again.
+  /// Applying a command failed, or Ratis hangs: no server may be started again.
   private volatile boolean restartPrevented;
 
   /// The status to report while no Ratis server is running.
@@ -286,8 +286,7 @@ public final class RatisSupervisor<R> {
     return snapshots.take();
   }
 
-  /// Prevents further restarts after applying a command failed. Does not block. [#close] must still
-  /// be called.
+  /// Prevents further restarts after a fatal error. Does not block. [#close] must still be called.
   public void preventRestart() {
     restartPrevented = true;
   }

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.assertj.core.api.ThrowingConsumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consensus.RecordingStateMachine;
 import org.consulkv.consensus.batch.Batcher;
@@ -37,6 +39,58 @@ class RatisLogFailureTest {
   /// Ratis reports the end of leadership first and applies committed entries afterwards.
   @Test
   void acknowledgesCommittedWritesThatAreAppliedAfterLeadershipEnded() throws Exception {
+    withLeader(node -> {
+      stateMachine.beforeApply(leader::awaitEndOfLeadership);
+      long before = node.commitIndex();
+      CompletableFuture<Long> first = propose(node, "a");
+      CompletableFuture<Long> second = propose(node, "b");
+      Await.until(() -> node.commitIndex() == before + 2);
+
+      node.logFailed();
+      node.close();
+      node.resolveOutcome(new LogException(UNDONE, "undone"));
+
+      assertThat(stateMachine.commands()).containsExactly("a", "b");
+      assertThat(first.orTimeout(20, SECONDS).join()).isEqualTo(1);
+      assertThat(second.orTimeout(20, SECONDS).join()).isEqualTo(2);
+    });
+  }
+
+  /// A failed write closes the log, so the apply thread cannot read the second entry.
+  @Test
+  void closesAfterAFailedWriteWhileCommittedEntriesAreNotApplied() throws Exception {
+    withLeader(node -> {
+      var mayApply = new CompletableFuture<Boolean>();
+      stateMachine.beforeApply(mayApply::join);
+      long before = node.commitIndex();
+      var _ = propose(node, "a");
+      var _ = propose(node, "b");
+      Await.until(() -> node.commitIndex() == before + 2);
+      leader.failsToSync = true;
+      var _ = propose(node, "c");
+      leader.failed.orTimeout(20, SECONDS).join();
+
+      var closed =
+          new FutureTask<>(() -> {
+            node.close();
+            return true;
+          });
+      var _ = Thread.ofVirtual().start(closed);
+      assertThat(closed).as("it waits for the apply thread").failsWithin(1, SECONDS);
+      mayApply.complete(true);
+
+      assertThat(closed).succeedsWithin(20, SECONDS);
+      assertThat(stateMachine.commands()).startsWith("a").doesNotContain("c");
+    });
+  }
+
+  /// Each command gets its own entry at once.
+  private static CompletableFuture<Long> propose(RatisNode<Long> node, String command) {
+    return new Batcher<Long>(LogLimits.DEFAULT, Batcher.Linger.NEVER, node::submit)
+        .propose(Bytes.utf8(command));
+  }
+
+  private void withLeader(ThrowingConsumer<RatisNode<Long>> test) throws Exception {
     Path files = directory.resolve("raft");
     RatisLogConfig config = TestLogConfig.singleServer("n0", FreePort.next(), files);
     Files.createDirectories(files);
@@ -54,20 +108,7 @@ class RatisLogFailureTest {
           RatisNode.start(config, true, new RatisStateMachine<>(replica, snapshots, leader), rpc);
       try {
         leader.ready.orTimeout(20, SECONDS).join();
-        stateMachine.beforeApply(leader::awaitEndOfLeadership);
-        var batcher = new Batcher<Long>(LogLimits.DEFAULT, Batcher.Linger.NEVER, node::submit);
-        long before = node.commitIndex();
-        CompletableFuture<Long> first = batcher.propose(Bytes.utf8("a"));
-        CompletableFuture<Long> second = batcher.propose(Bytes.utf8("b"));
-        Await.until(() -> node.commitIndex() == before + 2);
-
-        node.logFailed();
-        node.close();
-        node.resolveOutcome(new LogException(UNDONE, "undone"));
-
-        assertThat(stateMachine.commands()).containsExactly("a", "b");
-        assertThat(first.orTimeout(20, SECONDS).join()).isEqualTo(1);
-        assertThat(second.orTimeout(20, SECONDS).join()).isEqualTo(2);
+        test.accept(node);
       } finally {
         node.close();
       }
@@ -77,6 +118,8 @@ class RatisLogFailureTest {
   private static final class LeadershipEvents implements RatisStateMachine.Events {
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final CountDownLatch leadershipEnded = new CountDownLatch(1);
+    private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    private volatile boolean failsToSync;
 
     void awaitEndOfLeadership() {
       try {
@@ -97,7 +140,16 @@ class RatisLogFailureTest {
     }
 
     @Override
-    public void logFailed(Throwable cause) {}
+    public void beforeSync() {
+      if (failsToSync) {
+        Thread.currentThread().interrupt(); // closes the file
+      }
+    }
+
+    @Override
+    public void logFailed(Throwable cause) {
+      failed.complete(cause);
+    }
 
     @Override
     public void closed() {}
