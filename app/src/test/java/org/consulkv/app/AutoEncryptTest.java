@@ -28,6 +28,7 @@ import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.routing.tls.AutoEncryptCalls;
@@ -231,6 +232,20 @@ class AutoEncryptTest {
       assertThat(saved.bytes()).isNotEmpty();
     }
     assertThat(root()).content().isNotEqualTo(before);
+  }
+
+  /// A client agent checks each new connection, and renews its certificate after this error.
+  @Test
+  void namesTheRefusedCertificateToCallsThatWaitForTheCheckOfTheServer() throws Exception {
+    Optional<RpcTls> tls = tls();
+    try (var rpc = RpcConnections.start("test", () -> tls, LIMITS)) {
+      rpc.checkPeers(new RpcClient.PeerCheck("keyring", TIMEOUT, _ -> Optional.empty()));
+
+      assertThat(rpc.call(address(), "api", Bytes.EMPTY, TIMEOUT))
+          .failsWithin(TIMEOUT)
+          .withThrowableThat()
+          .withMessageEndingWith(CallerRole.CERTIFICATE_REQUIRED);
+    }
   }
 
   private static Path root() {

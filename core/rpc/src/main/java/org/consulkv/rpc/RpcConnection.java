@@ -104,7 +104,9 @@ final class RpcConnection {
     run(() -> connect(source));
   }
 
-  /// Sends the calls that have waited for the check, or fails them.
+  /// Sends the calls that have waited for the check, or fails them with its error, which tells an
+  /// agent that its certificate was refused. They fail at once, because the server's next frame may
+  /// end the connection for another reason.
   private Optional<String> probed(PeerCheck check, Bytes answer, @Nullable Throwable error) {
     Optional<String> reason;
     if (error == null) {
@@ -112,9 +114,10 @@ final class RpcConnection {
     } else if (error instanceof RpcException failed && failed.reason() == Reason.REFUSED) {
       reason = Optional.empty();
     } else {
-      reason = Optional.of("the server has not identified itself");
+      reason = Optional.of("the server has not identified itself: " + error.getMessage());
     }
-    reason.ifPresentOrElse(this::close, () -> run(this::sendWaiting));
+    reason.ifPresentOrElse(
+        loop.inEventLoop() ? this::end : this::close, () -> run(this::sendWaiting));
     return reason;
   }
 
