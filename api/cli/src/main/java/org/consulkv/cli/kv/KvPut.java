@@ -191,7 +191,7 @@ public final class KvPut extends ClientCommand {
             + (index == 0
                 ? ": CAS performed with index=0 and key already exists."
                 : ": CAS failed"));
-    if (index != 0) {
+    if (index != 0 || !modifyIndex.isSet()) {
       terminal.hint(KvWrite.CAS_HINT);
     }
     return ExitCode.FAILED;
