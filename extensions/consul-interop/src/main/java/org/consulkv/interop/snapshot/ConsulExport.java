@@ -25,6 +25,8 @@ import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
@@ -65,6 +67,7 @@ public final class ConsulExport {
   /// Tables beside [IndexNames#TABLES] that are written, or that hold no data of users.
   private static final Set<Table<?>> OTHER_TABLES =
       Set.of(
+          ActivityStatus.TABLE,
           AutopilotTable.TABLE,
           AclTables.BOOTSTRAP,
           CatalogTables.SERVICE_CHANGES,
@@ -210,6 +213,8 @@ public final class ConsulExport {
         report.omit("TTLs of keys", "the keys are saved, but never expire in Consul", rows);
       } else if (rows > 0 && table == HistoryTables.CHANGES) {
         report.omit("earlier versions of keys", UNSUPPORTED, rows);
+      } else if (rows > 0 && table == Activity.TABLE) {
+        report.omit("entries of the activity log", UNSUPPORTED, rows);
       } else if (rows > 0 && table == BindingTables.BINDINGS) {
         report.omit("checks of keys", "the keys are saved, also those that are not passing", rows);
       } else if (rows > 0 && table == AgentlessCheck.TABLE) {
