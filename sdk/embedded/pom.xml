@@ -18,6 +18,8 @@
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- EmbeddedAgentTest clears soft references by asking for an array that is larger than the heap. -->
     <test.jvm.options>-Xmx3g</test.jvm.options>
+    <!-- Tests load Netty in class loaders of their own. Unloading its native library breaks the copy on the class path. -->
+    <reuseForks>false</reuseForks>
   </properties>
 
   <dependencies>
