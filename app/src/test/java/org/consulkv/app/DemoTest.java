@@ -71,7 +71,7 @@ class DemoTest {
     first.type("CONSUL_HTTP_ADDR=https://192.0.2.1:1 CONSUL_HTTP_SSL=1 consul demo -port-offset=7");
     var suggestions = first.awaitOutput(READY).lines().filter(it -> it.contains("  # ")).toList();
 
-    assertThat(suggestions).hasSize(6);
+    assertThat(suggestions).hasSize(7);
     var output = new StringBuilder();
     for (String command : suggestions) {
       output.append(second.run(command));
