@@ -117,7 +117,10 @@ class PrometheusTest {
     server.put("/v1/catalog/deregister?token=root", "{\"Node\":\"broken\"}");
     assertThat(server.answer("DELETE", "/v1/kv/checked?token=root", "")).isEqualTo("200 true");
     await("no alert", this::alerts, List::isEmpty);
-    assertThat(labels("service", "consul_health_service_instances")).doesNotContain("db");
+    await(
+        "a scrape of each server without the service",
+        () -> labels("service", "consul_health_service_instances"),
+        services -> !services.contains("db"));
     assertThat(get("rules").findValuesAsText("health")).isNotEmpty().containsOnly("ok");
 
     cluster.stop(cluster.follower());
