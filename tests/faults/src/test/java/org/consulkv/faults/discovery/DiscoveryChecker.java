@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.consulkv.faults.discovery.Deployment.Token;
 import org.consulkv.faults.discovery.Instance.Expectation;
 import org.consulkv.faults.discovery.Observer.Sighting;
+import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
@@ -358,10 +359,18 @@ public final class DiscoveryChecker implements AutoCloseable {
     List<CompletableFuture<Verdict>> verdicts =
         observers.stream()
             .filter(it -> reachability.reachesLeader(it.agent(), it.subject().datacenter()))
+            .filter(it -> !isAliasOfOlderRelease(it))
             .map(
                 it -> CompletableFuture.supplyAsync(() -> await(it, expected, startNanos), threads))
             .toList();
     return verdicts.stream().map(CompletableFuture::join).toList();
+  }
+
+  /// In release 2.0, the alias of a service ignores a failure of that service's node.
+  private static boolean isAliasOfOlderRelease(Observer observer) {
+    Path executable = observer.agent().settings().distribution().executable();
+    return observer.lookup() == Lookup.ALIAS_CHECKS
+        && !executable.equals(Distribution.current().executable());
   }
 
   private static Verdict await(
