@@ -104,9 +104,9 @@ final class RpcConnection {
     run(() -> connect(source));
   }
 
-  /// Sends the calls that have waited for the check, or fails them with its error, which tells an
-  /// agent that its certificate was refused. They fail at once, because the server's next frame may
-  /// end the connection for another reason.
+  /// Sends the calls that have waited for the check, or fails them with its error: a client agent
+  /// renews its certificate if that error reports a refusal. They fail at once, because the
+  /// server's next frame may end the connection with another error.
   private Optional<String> probed(PeerCheck check, Bytes answer, @Nullable Throwable error) {
     Optional<String> reason;
     if (error == null) {
