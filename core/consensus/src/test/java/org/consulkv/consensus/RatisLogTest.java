@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -16,12 +17,15 @@ import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consensus.config.RatisLogConfig;
 import org.consulkv.consensus.config.TestLogConfig;
+import org.consulkv.consensus.storage.GroupLayout;
+import org.consulkv.ports.CloseTimeoutException;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +120,32 @@ class RatisLogTest {
         .isEqualTo(Reason.TOO_LARGE);
     server.reopen();
     assertThat(server.stateMachine().commands()).hasSize(1);
+  }
+
+  @Test
+  @IntegrationTier
+  void failsToCloseAfterRatisHungDuringARestart(@TempDir Path other) throws Exception {
+    RestartableLog hung = new RestartableLog(other).open();
+    var applying = new CompletableFuture<Boolean>();
+    var mayApply = new CompletableFuture<Boolean>();
+    hung.stateMachine()
+        .beforeApply(() -> {
+          applying.complete(true);
+          mayApply.join();
+        });
+    try {
+      var _ = hung.propose("a");
+      applying.get(20, SECONDS);
+
+      hung.log().health().diverged("the checksum differs");
+
+      assertThat(hung.fatal().get(90, SECONDS)).isInstanceOf(CloseTimeoutException.class);
+      assertThatThrownBy(hung.log()::close).isInstanceOf(CloseTimeoutException.class);
+    } finally {
+      mayApply.complete(true);
+      Path lock = GroupLayout.groupDirectory(hung.config().directory()).resolve("in_use.lock");
+      Await.until(() -> Files.notExists(lock));
+    }
   }
 
   @Test

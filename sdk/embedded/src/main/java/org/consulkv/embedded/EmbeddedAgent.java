@@ -119,7 +119,7 @@ public final class EmbeddedAgent implements AutoCloseable {
       close();
       throw e;
     }
-    var _ = agent.ended().thenRunAsync(this::close, Thread::startVirtualThread);
+    var _ = agent.ended().thenRunAsync(this::closeEnded, Thread::startVirtualThread);
   }
 
   /// Since 4.2.20, Netty adds a listener to the JDK's flight recorder, which would keep our class
@@ -187,6 +187,17 @@ public final class EmbeddedAgent implements AutoCloseable {
       } finally {
         close();
       }
+    }
+  }
+
+  /// Closes an agent that has ended by itself. The application's call of [#close] gets the error.
+  private synchronized void closeEnded() {
+    try {
+      close();
+    } catch (RuntimeException e) {
+      stopActions.push(() -> {
+        throw e;
+      });
     }
   }
 

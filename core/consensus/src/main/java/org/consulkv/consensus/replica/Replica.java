@@ -64,6 +64,11 @@ public final class Replica<R> {
     return restoredBytes.get();
   }
 
+  /// Changes while entries are applied or a snapshot is restored. The value has no other meaning.
+  public long progress() {
+    return applied.getIndex() + restoredBytes.get();
+  }
+
   /// The last applied entry.
   public TermIndex applied() {
     return applied;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param timeout without progress
 /// @param progress changes while there is a reason to wait, as while the committed entries are
-///   applied
+///   applied or a snapshot is restored
 record CloseWatchdog(Duration timeout, LongSupplier progress) {
   private static final Logger LOG = LoggerFactory.getLogger(CloseWatchdog.class);
 

@@ -52,7 +52,7 @@ public final class RatisLauncher<R> {
     watchdog =
         new CloseWatchdog(
             CLOSE_TIMEOUT,
-            () -> waitsForDisk.getAsBoolean() ? System.nanoTime() : replica.applied().getIndex());
+            () -> waitsForDisk.getAsBoolean() ? System.nanoTime() : replica.progress());
     this.loader = loader;
 
     this.config = config;

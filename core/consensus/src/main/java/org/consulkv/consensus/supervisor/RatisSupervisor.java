@@ -111,6 +111,9 @@ public final class RatisSupervisor<R> {
   /// A failed server that was not closed yet.
   private volatile @Nullable RatisNode<R> retired;
 
+  /// Why a failed server could not be closed. It still holds the files.
+  private volatile @Nullable CloseTimeoutException closeFailure;
+
   private volatile boolean closed;
 
   /// Applying a command failed, or Ratis hangs: no server may be started again.
@@ -319,6 +322,15 @@ public final class RatisSupervisor<R> {
       launcher.close(failed);
     }
     leadership.update(false);
+    CloseTimeoutException stuck = closeFailure;
+    if (stuck != null) {
+      throw stuck;
+    }
+  }
+
+  private void giveUp(CloseTimeoutException stuck) {
+    closeFailure = stuck;
+    fatal.accept(stuck);
   }
 
   private static LogException notStarted() {
@@ -400,7 +412,7 @@ public final class RatisSupervisor<R> {
     try {
       launcher.close(failed);
     } catch (CloseTimeoutException stuck) {
-      fatal.accept(stuck);
+      giveUp(stuck);
       return;
     } finally {
       retired = null;
@@ -426,7 +438,7 @@ public final class RatisSupervisor<R> {
     try {
       reopen();
     } catch (CloseTimeoutException stuck) {
-      fatal.accept(stuck);
+      giveUp(stuck);
     } catch (IOException | RuntimeException notYet) {
       notReopened(notYet);
     } catch (OutOfMemoryError e) { // of threads or direct buffers, which may be free later
