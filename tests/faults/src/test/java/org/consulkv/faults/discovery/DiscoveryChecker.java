@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import org.consulkv.faults.discovery.Deployment.Token;
 import org.consulkv.faults.discovery.Instance.Expectation;
 import org.consulkv.faults.discovery.Observer.Sighting;
-import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
@@ -366,11 +365,12 @@ public final class DiscoveryChecker implements AutoCloseable {
     return verdicts.stream().map(CompletableFuture::join).toList();
   }
 
-  /// In release 2.0, the alias of a service ignores a failure of that service's node.
-  private static boolean isAliasOfOlderRelease(Observer observer) {
-    Path executable = observer.agent().settings().distribution().executable();
+  /// In release 2.0, the alias of a service ignores a failure of that service's node. The agent
+  /// evaluates a target on its own node, and a server evaluates the others.
+  private boolean isAliasOfOlderRelease(Observer observer) {
     return observer.lookup() == Lookup.ALIAS_CHECKS
-        && !executable.equals(Distribution.current().executable());
+        && (Deployment.runsOlderBuild(observer.agent())
+            || deployment.servers().stream().anyMatch(Deployment::runsOlderBuild));
   }
 
   private static Verdict await(
