@@ -152,7 +152,7 @@ final class FaultyGroup implements AutoCloseable {
     }
   }
 
-  private static boolean isFree(Path lock) {
+  static boolean isFree(Path lock) {
     try (FileChannel channel = FileChannel.open(lock, CREATE, WRITE)) {
       return channel.tryLock() != null;
     } catch (OverlappingFileLockException held) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -144,7 +143,7 @@ class RatisLogTest {
     } finally {
       mayApply.complete(true);
       Path lock = GroupLayout.groupDirectory(hung.config().directory()).resolve("in_use.lock");
-      Await.until(() -> Files.notExists(lock));
+      Await.until(() -> FaultyGroup.isFree(lock));
     }
   }
 
