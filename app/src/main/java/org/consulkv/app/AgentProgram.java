@@ -46,6 +46,10 @@ final class AgentProgram {
   /// Time for requests in progress when the agent stops.
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
+  /// Apart from `leave_drain_time`. Longer than the Raft log needs to report that it hangs, and
+  /// shorter than the 90 s that systemd waits.
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
+
   private AgentProgram() {}
 
   /// @return the exit status
@@ -69,13 +73,20 @@ final class AgentProgram {
       return FAILED;
     }
     SystemClock clock = new SystemClock();
-    try (identity;
+    var deadline =
+        new StopDeadline(
+            STOP_TIMEOUT.plus(config.raft().leaveDrainTime()),
+            stderr,
+            () -> Runtime.getRuntime().halt(FAILED));
+    try (deadline;
+        identity;
         AgentLog log = AgentLog.start(config.log(), stdout, clock);
         SystemTimers timers = new SystemTimers()) {
       stdout.print(secure.instructions(config));
       stdout.print(StartupBanner.of(config, identity.nodeId()));
       stdout.flush();
-      AgentShutdown shutdown = AgentShutdown.watch(SystemdNotifier.of(System.getenv()), stderr);
+      AgentShutdown shutdown =
+          AgentShutdown.watch(SystemdNotifier.of(System.getenv()), stderr, deadline);
       earlyMessages.forEach(Runnable::run);
       loaded.warnings().forEach(LOG::warn);
       checkJvmRole(config.role());
@@ -127,6 +138,7 @@ final class AgentProgram {
           HttpServer http = serveHttp(agent);
           DnsServer dns = serveDns(agent, dependencies);
           SystemTimers pauseTimers = new SystemTimers()) {
+        shutdown.follow(agent);
         announceDns(dns);
         config.addresses().http().forEach(address -> announce(address, "HTTP"));
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Waits until the agent stops by itself or a signal stops it. A signal that arrives during the
-/// start takes effect when the agent has started.
+/// start takes effect when the agent has started. Each reason to stop starts the [StopDeadline].
 ///
 /// Threading: thread-safe; signals arrive on threads of the virtual machine.
 final class AgentShutdown {
@@ -25,9 +25,11 @@ final class AgentShutdown {
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final SystemdNotifier manager;
   private final PrintStream errors;
+  private final StopDeadline deadline;
   private volatile @Nullable Agent agent;
 
-  private AgentShutdown(SystemdNotifier manager, PrintStream errors) {
+  private AgentShutdown(SystemdNotifier manager, PrintStream errors, StopDeadline deadline) {
+    this.deadline = deadline;
     this.manager = manager;
     this.errors = errors;
   }
@@ -36,10 +38,21 @@ final class AgentShutdown {
   ///
   /// @param manager notified when the agent is ready, reloads or stops
   /// @param errors receives the metrics after SIGUSR1
-  static AgentShutdown watch(SystemdNotifier manager, PrintStream errors) {
-    AgentShutdown end = new AgentShutdown(manager, errors);
+  static AgentShutdown watch(SystemdNotifier manager, PrintStream errors, StopDeadline deadline) {
+    AgentShutdown end = new AgentShutdown(manager, errors, deadline);
     Signals.handle(end::handleSignal);
     return end;
+  }
+
+  /// Notices when an agent stops by itself, even before it has loaded its files.
+  void follow(Agent starting) {
+    var _ =
+        starting
+            .ended()
+            .thenAccept(code -> {
+              deadline.start();
+              status.complete(code);
+            });
   }
 
   /// Waits until the agent stops. From now on, signals can reload it or make it leave.
@@ -49,17 +62,20 @@ final class AgentShutdown {
     agent = started;
     LOG.info("Consul agent running!");
     manager.ready();
-    var _ = started.ended().thenAccept(status::complete);
     int code = status.join();
     manager.stopping();
     return code;
   }
 
   private void handleSignal(Signals.Kind signal) {
+    boolean stops = signal == Signals.Kind.INTERRUPT || signal == Signals.Kind.TERMINATED;
+    if (stops) {
+      deadline.start();
+    }
     LOG.atInfo().addKeyValue("signal", signal.name().toLowerCase(Locale.ROOT)).log("Caught");
     Agent running = agent;
     if (running == null) {
-      if (signal == Signals.Kind.INTERRUPT || signal == Signals.Kind.TERMINATED) {
+      if (stops) {
         status.complete(INTERRUPTED);
       }
       return;

@@ -2,12 +2,13 @@ package org.consulkv.ports;
 
 import java.time.Duration;
 
-/// A [ReplicatedLog] could not be closed. Its threads may still use its files, so only another
-/// process can open them again.
+/// A [ReplicatedLog] or an agent could not be closed. Its threads may still use its files, so only
+/// another process can open them again.
 public final class CloseTimeoutException extends IllegalStateException {
-  public CloseTimeoutException(Duration timeout) {
+  CloseTimeoutException(String subject, Duration timeout) {
     super(
-        "the Raft log did not close within "
+        subject
+            + " did not close within "
             + timeout.toSeconds()
             + " s; the process must be restarted");
   }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,6 +38,7 @@ import org.consulkv.login.LoginExtension;
 import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.CloseWatchdog;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
@@ -62,6 +64,18 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedAgent implements AutoCloseable {
   /// Another process can take a free port before the agent binds it.
   private static final int BIND_ATTEMPTS = 3;
+
+  /// Longer than the Raft log needs to report that it hangs.
+  private static final CloseWatchdog WATCHDOG =
+      new CloseWatchdog(
+          "the agent",
+          Duration.ofSeconds(60),
+          () -> 0,
+          threads ->
+              LoggerFactory.getLogger("agent")
+                  .atError()
+                  .addKeyValue("threads", threads)
+                  .log("timed out waiting for the agent to close"));
 
   private final RunningAgent agent;
   private final Builder builder;
@@ -176,14 +190,14 @@ public final class EmbeddedAgent implements AutoCloseable {
   /// Stops the agent without leaving its cluster, and releases its ports and its data directory.
   /// Repeated calls have no effect.
   ///
-  /// @throws IllegalStateException if the Raft log does not close within 20 s; its directory then
-  ///   stays in use
+  /// @throws IllegalStateException if the Raft log does not close within 20 s, or another part
+  ///   within 60 s; the directory then stays in use
   @Override
   public synchronized void close() {
     Runnable stop = stopActions.poll();
     if (stop != null) {
       try {
-        stop.run();
+        WATCHDOG.run(stop);
       } finally {
         close();
       }

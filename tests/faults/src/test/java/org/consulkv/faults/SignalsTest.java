@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No command ends on a signal that Consul 1.7.3 was observed to survive.
+/// No command ends on a signal that Consul 1.7.3 was observed to survive, and SIGTERM always ends
+/// an agent.
 @EnabledOnOs(OS.LINUX)
 @FaultTier
 class SignalsTest {
@@ -75,6 +77,24 @@ class SignalsTest {
 
     assertThat(lock.inputReader().lines()).containsExactly("handled");
     assertThat(lock.waitFor()).isZero();
+  }
+
+  /// Opening a pipe that has no reader blocks, like a hung disk.
+  @Test
+  void terminatesAnAgentWhoseStartHangs(@TempDir Path other) throws Exception {
+    String pipe = other.resolve("pid").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    try (var hung = new Node(NodeSettings.alone(other))) {
+      hung.launchWith("-pid-file=" + pipe);
+      ProcessHandle process = ProcessHandle.of(hung.pid()).orElseThrow();
+      Await.until(() -> hung.log().contains("[WARN]"));
+
+      process.destroy();
+
+      Await.until(Duration.ofMinutes(2), () -> !hung.isRunning(), hung::tail);
+      assertThat(hung.awaitExit()).isOne();
+      assertThat(hung.log()).contains("The agent did not stop within", "PidFile.write");
+    }
   }
 
   /// While the JVM creates its first threads, its own handler of USR2 can deadlock in `malloc`.

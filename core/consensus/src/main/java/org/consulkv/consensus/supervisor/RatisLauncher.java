@@ -14,7 +14,9 @@ import org.consulkv.consensus.ratis.RatisNode;
 import org.consulkv.consensus.ratis.RatisStateMachine;
 import org.consulkv.consensus.replica.Replica;
 import org.consulkv.consensus.storage.LogDirectory;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.CloseTimeoutException;
+import org.consulkv.ports.CloseWatchdog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +53,13 @@ public final class RatisLauncher<R> {
       BooleanSupplier waitsForDisk) {
     watchdog =
         new CloseWatchdog(
+            "the Raft log",
             CLOSE_TIMEOUT,
-            () -> waitsForDisk.getAsBoolean() ? System.nanoTime() : replica.progress());
+            () -> waitsForDisk.getAsBoolean() ? System.nanoTime() : replica.progress(),
+            threads ->
+                LOG.atError()
+                    .addKeyValue("threads", threads)
+                    .log("timed out waiting for the log to close"));
     this.loader = loader;
 
     this.config = config;
@@ -133,7 +140,7 @@ public final class RatisLauncher<R> {
   ///
   /// @throws CloseTimeoutException if it hangs
   void close(RatisNode<R> node) {
-    watchdog.run(() -> closeNow(node));
+    watchdog.run(AsyncErrors.reporting(() -> closeNow(node)));
   }
 
   private void closeNow(RatisNode<R> node) {

@@ -1,4 +1,4 @@
-package org.consulkv.consensus.supervisor;
+package org.consulkv.ports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consulkv.ports.CloseTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +13,7 @@ class CloseWatchdogTest {
   private static final Duration TIMEOUT = Duration.ofMillis(5);
 
   private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+  private final StringBuilder threads = new StringBuilder();
 
   @AfterEach
   void endTheStep() {
@@ -22,9 +22,22 @@ class CloseWatchdogTest {
 
   @Test
   void givesUpOnAStepWithoutProgress() {
-    var watchdog = new CloseWatchdog(TIMEOUT, () -> 7);
+    var watchdog = new CloseWatchdog("the log", TIMEOUT, () -> 7, threads::append);
 
     assertThatThrownBy(() -> watchdog.run(mayEnd::join)).isInstanceOf(CloseTimeoutException.class);
+    assertThat(threads).contains("\nclose ");
+  }
+
+  @Test
+  void throwsTheExceptionOfTheStep() {
+    var watchdog = new CloseWatchdog("the log", Duration.ofMinutes(1), () -> 7, threads::append);
+    var failure = new IllegalArgumentException();
+
+    assertThatThrownBy(() ->
+            watchdog.run(() -> {
+              throw failure;
+            }))
+        .isSameAs(failure);
   }
 
   @Test
@@ -32,13 +45,15 @@ class CloseWatchdogTest {
     var applied = new AtomicLong();
     var watchdog =
         new CloseWatchdog(
+            "the log",
             TIMEOUT,
             () -> {
               if (applied.get() == 10) {
                 mayEnd.complete(null);
               }
               return applied.incrementAndGet();
-            });
+            },
+            threads::append);
 
     watchdog.run(mayEnd::join);
 
