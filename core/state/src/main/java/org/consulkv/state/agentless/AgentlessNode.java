@@ -6,6 +6,7 @@ import org.consulkv.state.Index;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
@@ -43,6 +44,11 @@ public record AgentlessNode(long probeBytes, long index) {
   /// Whether this is the name of the virtual node, and that exists.
   public static boolean is(StateView view, String node) {
     return hasName(node) && of(view).isPresent();
+  }
+
+  /// An ordinary node that has this name. It is from a release before 2.1, or from its snapshot.
+  public static Optional<Node> namesake(StateView view) {
+    return view.first(CatalogTables.NODE_NAME, NAME, WatchSet.NONE).filter(_ -> of(view).isEmpty());
   }
 
   /// Whether only [AgentlessCommand] may write a node with this name, or anything on it.

@@ -33,6 +33,7 @@ import org.consulkv.state.radix.WatchSet;
 /// - A member that expired counts as failed while [Removals] holds back its removal.
 /// - An id belongs to one member. If two members that seem alive have the same id, one of them is
 ///   the other's former name. The one whose agent registers itself gets the id.
+/// - A restored node whose name is reserved is removed, because nothing could update its health.
 ///
 /// Threading: confined to its owner.
 final class MembershipPolicy {
@@ -73,7 +74,7 @@ final class MembershipPolicy {
 
   /// Returns the commands that make the catalog match the pool.
   List<CatalogCommand> changes(StateView view, List<ClusterMember> members, long nowNanos) {
-    Map<String, ClusterMember> byName = byName(members);
+    Map<String, ClusterMember> byName = byName(view, members);
     countClientAgents(view, byName.values());
     List<CatalogCommand> changes = new ArrayList<>();
     Set<String> departed = new HashSet<>();
@@ -96,7 +97,9 @@ final class MembershipPolicy {
       }
     });
     addresses.keySet().retainAll(byName.keySet());
-
+    AgentlessNode.namesake(view)
+        .filter(node -> AgentlessNode.isReserved(view, node.name()))
+        .ifPresent(node -> changes.addAll(MemberRegistration.gone(node)));
     return changes;
   }
 
@@ -137,11 +140,11 @@ final class MembershipPolicy {
 
   /// Names that differ only in case are one node. If there are several, the member that is alive
   /// wins.
-  private static Map<String, ClusterMember> byName(List<ClusterMember> members) {
+  private static Map<String, ClusterMember> byName(StateView view, List<ClusterMember> members) {
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     for (ClusterMember member : members) {
       if (FoldedName.problem("node_name", member.name()).isPresent()
-          || AgentlessNode.hasName(member.name())) {
+          || AgentlessNode.isReserved(view, member.name())) {
         continue; // our agents do not start with such a name
       }
       byName.merge(

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
@@ -25,6 +26,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.store.CommandCodec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -202,14 +204,18 @@ public final class StateUpgrade {
                     new ApiException(ErrorKind.REFUSED, "this cannot be written yet: " + reason)));
   }
 
-  /// Raises the version if all servers support it. On a follower, it then fails with
+  /// Raises the version if all servers and the data allow it. On a follower, it then fails with
   /// [ErrorKind#NO_LEADER].
   ///
   /// @param servers the result of [#askServers]
   /// @param refusal creates the error from the obstacles
   public CompletableFuture<Void> raise(
       int version, List<Support> servers, Function<String, ApiException> refusal) {
-    List<String> obstacles = servers.stream().flatMap(it -> it.obstacle(version).stream()).toList();
+    List<String> obstacles =
+        Stream.concat(
+                servers.stream().flatMap(it -> it.obstacle(version).stream()),
+                obstacleInState(version).stream())
+            .toList();
     if (!obstacles.isEmpty()) {
       return CompletableFuture.failedFuture(refusal.apply(String.join("; ", obstacles)));
     }
@@ -220,6 +226,17 @@ public final class StateUpgrade {
             LOG.atInfo()
                 .addKeyValue("version", version)
                 .log("raised the state version, servers of older releases can no longer join"));
+  }
+
+  /// Data that the version would make invalid.
+  private Optional<String> obstacleInState(int version) {
+    return AgentlessNode.namesake(state.get())
+        .filter(_ -> version >= StateVersion.AGENTLESS)
+        .map(node ->
+            "the node "
+                + node.name()
+                + " has a name that is now reserved; rename its agent, or remove it with"
+                + " /v1/catalog/deregister");
   }
 
   private CompletableFuture<Outcome> proposeVersion(int version) {

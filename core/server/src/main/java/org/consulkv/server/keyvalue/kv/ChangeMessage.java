@@ -34,7 +34,7 @@ public final class ChangeMessage {
       throw refused("the key history: set kv_history.enabled on the servers");
     }
     if (state.version() < StateVersion.CHANGE_NOTES) {
-      throw refused("release 2.1 on all servers: run \"consul operator upgrade finalize\"");
+      throw refused("a finalized upgrade to release 2.1: run \"consul operator upgrade finalize\"");
     }
     return message;
   }

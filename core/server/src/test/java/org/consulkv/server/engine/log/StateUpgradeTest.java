@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogException;
@@ -45,7 +47,9 @@ import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateVersion;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.autopilot.AutopilotConfig;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand;
@@ -233,6 +237,34 @@ class StateUpgradeTest {
     addServer("s2", true, LATEST + 1);
 
     assertNotFinalized("server node runs an older release");
+  }
+
+  @Test
+  void keepsTheVersionWhileAnAgentHasTheNameOfTheVirtualNode() {
+    pool.put(FakeClusterMembers.client(AgentlessNode.NAME, new UUID(1, 1).toString(), "10.0.0.7"));
+    Server server = startOnOldState();
+
+    assertThatThrownBy(() -> execute(server, new Finalize()).join())
+        .hasMessageContaining("the node _agentless has a name that is now reserved");
+    assertThatThrownBy(() -> server.writes().requireStateVersion(LATEST).join())
+        .hasMessageContaining("the node _agentless has a name that is now reserved");
+    assertThat(store.snapshot().version()).isOne();
+
+    pool.is(AgentlessNode.NAME, Status.LEFT);
+    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(1, LATEST));
+  }
+
+  @Test
+  void removesARestoredNodeWithTheNameOfTheVirtualNode() {
+    var register =
+        new CatalogCommand.Register(AgentlessNode.row("dc1"), false, Optional.empty(), List.of());
+    store.apply(List.of(CommandCodec.encode(register)));
+    store.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(LATEST))));
+    assertThat(AgentlessNode.namesake(store.snapshot())).isPresent();
+
+    startServer();
+
+    assertThat(AgentlessNode.namesake(store.snapshot())).isEmpty();
   }
 
   private void assertNotFinalized(String... reasons) {
