@@ -229,7 +229,9 @@ final class MixedLoad {
       through(cluster.any(number + 1)).put("agent/check/fail/" + name + "?agentless&note=busy", "");
       through(cluster.any(number + 2)).put("agent/check/pass/" + name + "?agentless", "");
       Pause.await(STAY);
-      if (!through(cluster.any(number)).get("activity?since=5m&service=" + name).contains("busy")) {
+      // If a paused leader has delayed the heartbeat, the failure is that of the TTL.
+      String log = through(cluster.any(number)).get("activity?since=5m&service=" + name);
+      if (!log.contains("busy") && !log.contains("TTL expired")) {
         throw new IOException("the activity log lacks a failure");
       }
       if (number % 10 != 0) {
