@@ -5,9 +5,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.LoadBalancer;
+import org.consulkv.client.LoadBalancer.Options;
 
 /// Calls through the balancer of the Java client, with the argument `next` or `call`, or through
 /// the proxy whose URL is the argument. With `watch` it calls nothing, and prints each change of
@@ -21,20 +23,24 @@ final class HttpCaller {
   public static void main(String[] args) {
     switch (args[0]) {
       case "next" -> {
-        LoadBalancer backends = balancer();
+        LoadBalancer backends = balancer(Options.DEFAULT);
         Calls.repeat(() -> post(backends.next().orElseThrow().uri("http")));
       }
       case "call" -> {
-        LoadBalancer backends = balancer();
+        LoadBalancer backends = balancer(Options.DEFAULT);
         Calls.repeat(() -> backends.call(backend -> post(backend.uri("http"))));
       }
-      case "watch" -> watch(balancer());
+      // Its only instance is killed, which the default would keep in use.
+      case "watch" -> watch(balancer(Options.DEFAULT.withEmptyGracePeriod(Duration.ZERO)));
       default -> Calls.repeat(() -> post(URI.create(args[0])));
     }
   }
 
-  private static LoadBalancer balancer() {
-    return ConsulClient.builderFromEnvironment().build().services().balancer(Calls.SERVICE);
+  private static LoadBalancer balancer(Options options) {
+    return ConsulClient.builderFromEnvironment()
+        .build()
+        .services()
+        .balancer(Calls.SERVICE, options);
   }
 
   private static void watch(LoadBalancer backends) {
