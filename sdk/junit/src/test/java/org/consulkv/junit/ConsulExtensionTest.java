@@ -37,7 +37,8 @@ class ConsulExtensionTest {
       throws InterruptedException {
     assertThat(client.kv().list("")).extracting(KvEntry::text).containsExactly("1");
     assertThat(client.services().healthy("db")).hasSize(1);
-    assertThat(client.services().healthy("cache")).hasSize(1);
+    List<ServiceInstance> caches = client.services().healthy("cache");
+    assertThat(caches).hasSize(1);
     for (String list :
         List.of(
             "catalog/services", "agent/services", "agent/checks", "session/list", "event/list")) {
@@ -48,7 +49,7 @@ class ConsulExtensionTest {
     consul.advance(Duration.ofHours(1));
     assertThat(client.services().healthy("db")).isEmpty();
     client.kv().put("fixture", "2");
-    client.request("PUT", "/v1/agent/service/deregister/cache--1", "");
+    client.request("PUT", "/v1/agent/service/deregister/" + caches.getFirst().id(), "");
     for (String path : List.of("agent/service/register", "event/fire/leftover", "session/create")) {
       client.request("PUT", "/v1/" + path, "{\"Name\": \"leftover\"}");
     }
