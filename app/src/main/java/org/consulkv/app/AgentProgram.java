@@ -46,8 +46,8 @@ final class AgentProgram {
   /// Time for requests in progress when the agent stops.
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-  /// Apart from `leave_drain_time`. Longer than the Raft log needs to report that it hangs, and
-  /// shorter than the 90 s that systemd waits.
+  /// The time that a stop may take, in addition to `leave_drain_time`. It is longer than the Raft
+  /// log needs to report that it hangs, and shorter than the 90 s that systemd waits.
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
   private AgentProgram() {}

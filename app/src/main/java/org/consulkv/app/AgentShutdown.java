@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Waits until the agent stops by itself or a signal stops it. A signal that arrives during the
-/// start takes effect when the agent has started. Each reason to stop starts the [StopDeadline].
+/// start takes effect when the agent has started. Both start the [StopDeadline].
 ///
 /// Threading: thread-safe; signals arrive on threads of the virtual machine.
 final class AgentShutdown {

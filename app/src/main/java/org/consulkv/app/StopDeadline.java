@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.ThreadDump;
 
 /// Ends the process of an agent that should stop but does not, so that its service manager can
@@ -16,7 +17,7 @@ import org.consulkv.ports.ThreadDump;
 ///
 /// Threading: thread-safe.
 final class StopDeadline implements AutoCloseable {
-  /// Standard error may be on the hung disk, or be a pipe that nobody reads.
+  /// Standard error may be on the hung disk, or be a full pipe.
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
   private final Duration timeout;
@@ -33,24 +34,33 @@ final class StopDeadline implements AutoCloseable {
     this.halt = halt;
   }
 
-  /// Starts the timeout, unless it has started.
+  /// Starts the timeout, unless it has started. It needs no new thread, because the agent may be
+  /// stopping for lack of them.
   void start() {
     if (!started.getAndSet(true)) {
-      Thread.ofPlatform().name("stop-deadline").daemon().start(this::await);
+      AsyncErrors.whenDone(
+          stopped.completeOnTimeout(false, timeout.toMillis(), MILLISECONDS),
+          (isInTime, _) -> {
+            if (!isInTime) {
+              expire();
+            }
+          });
     }
   }
 
-  private void await() {
-    if (stopped.completeOnTimeout(false, timeout.toMillis(), MILLISECONDS).join()) {
-      return;
-    }
-    try {
-      CompletableFuture.runAsync(this::report, Thread.ofPlatform().daemon()::start)
-          .completeOnTimeout(null, REPORT_TIMEOUT.toMillis(), MILLISECONDS)
-          .join();
-    } finally {
-      halt.run();
-    }
+  /// Schedules the halt first, so that it also follows a report that hangs or fails.
+  private void expire() {
+    var reported = new CompletableFuture<Boolean>();
+    AsyncErrors.whenDone(
+        reported.completeOnTimeout(false, REPORT_TIMEOUT.toMillis(), MILLISECONDS),
+        (_, _) -> halt.run());
+    Thread.ofPlatform()
+        .name("stop-deadline")
+        .daemon()
+        .start(() -> {
+          report();
+          reported.complete(true);
+        });
   }
 
   private void report() {
@@ -58,7 +68,7 @@ final class StopDeadline implements AutoCloseable {
         "==> The agent did not stop within "
             + timeout.toSeconds()
             + " s, and exits. Check its disk. Its threads:"
-            + ThreadDump.with());
+            + ThreadDump.capture());
   }
 
   /// The agent has stopped.

@@ -43,7 +43,7 @@ public record CloseWatchdog(
         return;
       }
     } while (progress.getAsLong() != before);
-    threads.accept(ThreadDump.with(closer));
+    threads.accept(ThreadDump.capture(closer));
     throw new CloseTimeoutException(subject, timeout);
   }
 

@@ -8,7 +8,7 @@ public final class ThreadDump {
   private ThreadDump() {}
 
   /// Lists all platform threads, and these virtual ones. The text begins with a line break.
-  public static String with(Thread... virtual) {
+  public static String capture(Thread... virtual) {
     Map<Thread, StackTraceElement[]> all = new HashMap<>(Thread.getAllStackTraces());
     for (Thread thread : virtual) {
       all.put(thread, thread.getStackTrace());
