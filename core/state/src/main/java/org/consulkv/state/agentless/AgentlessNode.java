@@ -47,7 +47,7 @@ public record AgentlessNode(long probeBytes, long index) {
   }
 
   /// An ordinary node that has this name. It is from a release before 2.1, or from its snapshot.
-  public static Optional<Node> namesake(StateView view) {
+  public static Optional<Node> conflictingNode(StateView view) {
     return view.first(CatalogTables.NODE_NAME, NAME, WatchSet.NONE).filter(_ -> of(view).isEmpty());
   }
 

@@ -21,6 +21,8 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.WatchSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides how the catalog has to change to match the pool:
 ///
@@ -37,6 +39,7 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// Threading: confined to its owner.
 final class MembershipPolicy {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipPolicy.class);
 
   /// How long the pool may take to report a change to this server.
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -97,9 +100,14 @@ final class MembershipPolicy {
       }
     });
     addresses.keySet().retainAll(byName.keySet());
-    AgentlessNode.namesake(view)
+    AgentlessNode.conflictingNode(view)
         .filter(node -> AgentlessNode.isReserved(view, node.name()))
-        .ifPresent(node -> changes.addAll(MemberRegistration.gone(node)));
+        .ifPresent(node -> {
+          LOG.atWarn()
+              .addKeyValue("node", node.name())
+              .log("removing a node and its services, because its name is reserved");
+          changes.addAll(MemberRegistration.gone(node));
+        });
     return changes;
   }
 

@@ -230,7 +230,7 @@ public final class StateUpgrade {
 
   /// Data that the version would make invalid.
   private Optional<String> obstacleInState(int version) {
-    return AgentlessNode.namesake(state.get())
+    return AgentlessNode.conflictingNode(state.get())
         .filter(_ -> version >= StateVersion.AGENTLESS)
         .map(node ->
             "the node "

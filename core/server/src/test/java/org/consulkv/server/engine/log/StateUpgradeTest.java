@@ -260,11 +260,11 @@ class StateUpgradeTest {
         new CatalogCommand.Register(AgentlessNode.row("dc1"), false, Optional.empty(), List.of());
     store.apply(List.of(CommandCodec.encode(register)));
     store.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(LATEST))));
-    assertThat(AgentlessNode.namesake(store.snapshot())).isPresent();
+    assertThat(AgentlessNode.conflictingNode(store.snapshot())).isPresent();
 
     startServer();
 
-    assertThat(AgentlessNode.namesake(store.snapshot())).isEmpty();
+    assertThat(AgentlessNode.conflictingNode(store.snapshot())).isEmpty();
   }
 
   private void assertNotFinalized(String... reasons) {
