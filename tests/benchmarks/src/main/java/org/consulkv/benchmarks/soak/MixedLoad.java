@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 
 /// Clients that come and go. They use ever new keys, prefixes, services and tokens, and everything
 /// that they store expires or is deleted, so whatever remains of them is a leak.
@@ -36,6 +37,11 @@ final class MixedLoad {
   private static final int CACHED_NAMES = 100;
 
   private static final Duration STAY = Duration.ofSeconds(2);
+
+  /// The row of a check's first result. The TTL expires first if a paused leader holds the
+  /// heartbeat.
+  private static final Pattern FIRST_FAILURE =
+      Pattern.compile("\"starting\",\"To\":\"critical\"[^}]*\"Reason\":\"(busy|TTL expired)");
 
   /// Greater than any index, so that a blocking query waits.
   private static final String WAIT = "index=999999999&wait=";
@@ -229,9 +235,8 @@ final class MixedLoad {
       through(cluster.any(number + 1)).put("agent/check/fail/" + name + "?agentless&note=busy", "");
       through(cluster.any(number + 2)).put("agent/check/pass/" + name + "?agentless", "");
       Pause.await(STAY);
-      // If a paused leader has delayed the heartbeat, the failure is that of the TTL.
       String log = through(cluster.any(number)).get("activity?since=5m&service=" + name);
-      if (!log.contains("busy") && !log.contains("TTL expired")) {
+      if (!FIRST_FAILURE.matcher(log).find()) {
         throw new IOException("the activity log lacks a failure");
       }
       if (number % 10 != 0) {
