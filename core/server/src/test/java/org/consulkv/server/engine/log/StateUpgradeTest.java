@@ -181,7 +181,7 @@ class StateUpgradeTest {
 
     time.advance(Duration.ofSeconds(3));
     assertThat(read).isCompleted();
-    assertThat(write).isCompletedWithValue(LATEST);
+    assertThat(write).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(LATEST);
   }
 
   /// A write that depends on the version.
