@@ -289,8 +289,8 @@ class ActivityApplyTest {
   }
 
   @Test
-  void storesNothingThatTheFormerReleaseWouldNot() {
-    driver = new TestStore(StateVersion.OF_PREVIOUS_RELEASE);
+  void storesNothingBeforeItsStateVersion() {
+    driver = new TestStore(StateVersion.ACTIVITY - 1);
 
     report(CRITICAL, "");
     report(PASSING, "");

@@ -115,7 +115,7 @@ class CriticalKeyReaperTest {
 
   @Test
   void aPresenceRequestDoesNotRaiseTheStateVersion() {
-    int version = StateVersion.OF_PREVIOUS_RELEASE;
+    int version = StateVersion.LOGGED_PRESENCE - 1;
     var older =
         new BoundKeys(
             new TestServer(ClusterMembers.alone(FakeClusterMembers.supporting("old", version))));

@@ -75,7 +75,7 @@ class ConfigReplicatorTest {
     var upgraded =
         new TestServer(
             ClusterMembers.alone(
-                FakeClusterMembers.supporting("old", StateVersion.OF_PREVIOUS_RELEASE)));
+                FakeClusterMembers.supporting("old", StateVersion.REPLICATION_MARKERS - 1)));
     put(upgraded.server, "service-defaults", "web", "http");
 
     assertThat(replication.isComplete(Replication.Data.CONFIG, upgraded.server.reads().snapshot()))
