@@ -75,7 +75,12 @@ public final class DnsServer implements AutoCloseable {
     Executor workers = WorkerThreads.of("dns-responses", 1);
     var views = new ViewAnswers(agent.views(), agent.cluster(), node, shared, serial, workers);
     return new AnswerSource(
-        agent::config, agent.tokens()::dns, catalog, views, new TokenWarnings(clock::nanos));
+        agent::config,
+        agent.tokens()::dns,
+        catalog,
+        views,
+        shared,
+        new TokenWarnings(clock::nanos));
   }
 
   /// The addresses on which it listens.

@@ -110,7 +110,8 @@ public final class TestCatalog {
   public AnswerSource source() {
     var shared = new SharedAnswers(time::nanos, () -> 64 << 20);
     var answers = new CatalogAnswers(server, shared, () -> SERIAL, (_, _, _) -> queries);
-    return new AnswerSource(this::config, () -> "", answers, null, new TokenWarnings(() -> 0));
+    return new AnswerSource(
+        this::config, () -> "", answers, null, shared, new TokenWarnings(() -> 0));
   }
 
   /// The result of a prepared query for the service `web`.

@@ -18,8 +18,7 @@ public record LookupRequest(
   EncodedAnswer encode(DnsQuery general, Answer answer, ResponseBuilder builder) {
     return new EncodedAnswer(
         builder.answer(general, Objects.requireNonNull(general.question()), answer),
-        Optional.of(answer)
-            .filter(_ -> builder.recursion() && !answer.externalTargets(zone).isEmpty()),
+        Optional.of(answer).filter(_ -> builder.recursion() && answer.hasExternalTargets(zone)),
         builder,
         answer.order() == Answer.Order.NEAREST);
   }

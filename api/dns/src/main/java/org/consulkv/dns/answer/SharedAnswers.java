@@ -1,13 +1,17 @@
 package org.consulkv.dns.answer;
 
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
@@ -30,6 +34,8 @@ import org.xbill.DNS.Record;
 /// that keeps changing is not evaluated for every query. No answer outlasts a change of permissions
 /// or a restore.
 ///
+/// It also keeps the addresses that recursors have returned for host names, until their TTL ends.
+///
 /// Threading: thread-safe; two threads may build the same answer.
 public final class SharedAnswers {
   static final int LARGE_CHOICES = 256;
@@ -40,6 +46,9 @@ public final class SharedAnswers {
   private static final long MAX_REUSE_NANOS = 750_000_000;
 
   private static final int ENTRY_BYTES = 1024;
+
+  /// Caps the TTL of a host name, so that a correction at the recursors takes effect soon.
+  private static final long MAX_HOST_SECONDS = 30;
 
   /// The version of an answer that depends on more than its service.
   private static final long NO_VERSION = -1;
@@ -109,6 +118,11 @@ public final class SharedAnswers {
   private record FromView(
       WeakReference<View<?>> view, CompletableFuture<Optional<EncodedAnswer>> answer) {}
 
+  /// Identifies the addresses of a host name outside the agent's domains.
+  public record Host(Name name, int type, List<String> recursors) {}
+
+  private record FromRecursors(CompletableFuture<List<Record>> records, long askedNanos) {}
+
   /// @param nanos monotonic time
   public SharedAnswers(LongSupplier nanos, LongSupplier limitBytes) {
     entries = new BoundedCache<>(limitBytes);
@@ -133,6 +147,41 @@ public final class SharedAnswers {
           }
         });
     return entry.answer();
+  }
+
+  /// Returns the records of a host with their remaining TTL, or those of the lookup that is in
+  /// progress, or else starts one. A result without addresses is not kept.
+  public CompletableFuture<List<Record>> find(
+      Host host, Supplier<CompletableFuture<List<Record>>> lookUp) {
+    if (entries.get(host) instanceof FromRecursors known) {
+      if (known.records().state() != Future.State.SUCCESS) {
+        return known.records();
+      }
+      List<Record> records = known.records().resultNow();
+      long age = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - known.askedNanos());
+      if (age < secondsToKeep(records)) {
+        return CompletableFuture.completedFuture(
+            records.stream().map(it -> Answer.copy(it, it.getName(), it.getTTL() - age)).toList());
+      }
+    }
+    var entry = new FromRecursors(lookUp.get(), nanos.getAsLong());
+    entries.put(host, entry, ENTRY_BYTES);
+    AsyncErrors.whenDone(
+        entry.records(),
+        (records, failure) -> {
+          if (failure != null || secondsToKeep(records) == 0) {
+            entries.remove(host);
+          } else {
+            entries.put(host, entry, (long) ENTRY_BYTES * records.size());
+          }
+        });
+    return entry.records();
+  }
+
+  private static long secondsToKeep(List<Record> records) {
+    return records.stream().anyMatch(Answer::isAddress)
+        ? records.stream().mapToLong(Record::getTTL).reduce(MAX_HOST_SECONDS, Math::min)
+        : 0;
   }
 
   /// Returns the cached answer, or else the one that it builds.

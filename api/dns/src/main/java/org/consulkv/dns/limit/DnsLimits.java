@@ -28,6 +28,9 @@ public final class DnsLimits {
   /// configured.
   public static final int UDP_ANSWERS = 8;
 
+  /// Maximum number of addresses that an answer gives for one host name.
+  public static final int ADDRESSES_PER_HOST = 5;
+
   /// Number of cached responses, for each event loop.
   public static final int CACHED_ANSWERS = 4096;
 

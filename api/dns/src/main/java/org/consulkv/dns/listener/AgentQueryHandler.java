@@ -70,6 +70,7 @@ final class AgentQueryHandler implements QueryHandler {
 
   private final AnswerSource source;
   private final EventLoop loop;
+  private final RandomGenerator random;
   private final RecursionHandler recursion;
   private final ExternalAliasResolver aliases;
   private final WaitingQueries waiting;
@@ -99,10 +100,11 @@ final class AgentQueryHandler implements QueryHandler {
       AnswerSource source, EventLoop loop, SocketTransport transport, RandomGenerator random) {
     this.source = source;
     this.loop = loop;
+    this.random = random;
     waiting = new WaitingQueries(loop);
     Recursor recursor = new Recursor(loop, transport, random);
     recursion = new RecursionHandler(recursor);
-    aliases = new ExternalAliasResolver(recursor, random);
+    aliases = new ExternalAliasResolver(loop, recursor, source.shared());
     config = source.config().get();
     zone = Zone.of(config);
     options = StalenessPolicy.options(config.dns());
@@ -316,13 +318,13 @@ final class AgentQueryHandler implements QueryHandler {
     if (found.incomplete().isPresent()
         && ExternalAliasResolver.mayBeIncomplete(question.getType())) {
       Answer answer = found.incomplete().get();
+      ResponseBuilder builder = found.builder();
+      int offered = answer.offered();
       aliases.complete(
           asked.responder().caller(),
-          asked.request().config(),
-          answer,
-          answer.externalTargets(zone),
-          question.getType(),
-          complete -> send(asked, found.builder().answer(query, question, complete)));
+          asked.request(),
+          builder.select(query, answer, random),
+          complete -> send(asked, builder.answer(query, question, complete, offered)));
       return;
     }
     DnsResponse response = ResponseBuilder.addressed(found.response(), query, found.isNearest());

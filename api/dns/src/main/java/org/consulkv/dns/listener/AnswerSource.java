@@ -3,6 +3,7 @@ package org.consulkv.dns.listener;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.answer.CatalogAnswers;
+import org.consulkv.dns.answer.SharedAnswers;
 import org.consulkv.dns.answer.TokenWarnings;
 import org.consulkv.dns.answer.ViewAnswers;
 import org.jspecify.annotations.Nullable;
@@ -18,4 +19,5 @@ public record AnswerSource(
     Supplier<String> token,
     @Nullable CatalogAnswers catalog,
     @Nullable ViewAnswers views,
+    SharedAnswers shared,
     TokenWarnings warnings) {}

@@ -128,6 +128,7 @@ public final class DnsListener implements AutoCloseable {
             .channel(transport.listening())
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(new TcpInitializer());
     InetSocketAddress address = bind("tcp", requested, tcp.bind(requested));
     // With epoll, the event loops share the port with a socket each.

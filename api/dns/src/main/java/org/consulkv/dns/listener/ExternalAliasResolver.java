@@ -1,40 +1,49 @@
 package org.consulkv.dns.listener;
 
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.consulkv.config.api.DnsConfig;
+import org.consulkv.dns.answer.LookupRequest;
+import org.consulkv.dns.answer.SharedAnswers;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
-import org.consulkv.dns.lookup.Lookup;
+import org.consulkv.dns.lookup.Answer.RecordGroup;
+import org.consulkv.dns.recursion.HostLookup;
 import org.consulkv.dns.recursion.Recursor;
 import org.consulkv.limits.caller.CallerId;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.Flags;
-import org.xbill.DNS.Header;
-import org.xbill.DNS.Message;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.AsyncErrors;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/// Resolves aliases in answers that point outside the agent's domains, so that clients need not ask
-/// again.
+/// Adds the addresses of host names outside the agent's domains to an answer. Stub resolvers and
+/// load balancers do not ask for them again.
+///
+/// It gets only the choices of one response, so the size of a message bounds its work. Names that
+/// [SharedAnswers] does not have are looked up concurrently. No lookup starts after each recursor
+/// could have timed out once; the remaining names then stay without an address.
 ///
 /// Threading: confined to one event loop.
 final class ExternalAliasResolver {
-  /// Maximum number of names that are resolved for one answer.
-  private static final int MAX_NAMES = 5;
+  /// For each answer. Every lookup has a socket.
+  private static final int CONCURRENT_LOOKUPS = 32;
 
+  /// A waiting answer takes a slot for each of its choices, and at least so many.
+  private static final int MIN_SLOTS = 16;
+
+  private final EventLoop loop;
   private final Recursor recursor;
-  private final RandomGenerator random;
+  private final SharedAnswers shared;
+  private final Account waiting = Account.ofSlots(MIN_SLOTS * DnsLimits.RECURSIONS);
 
-  ExternalAliasResolver(Recursor recursor, RandomGenerator random) {
+  ExternalAliasResolver(EventLoop loop, Recursor recursor, SharedAnswers shared) {
+    this.loop = loop;
     this.recursor = recursor;
-    this.random = random;
+    this.shared = shared;
   }
 
   /// Whether answers of this type may point to names whose addresses the client needs, too.
@@ -42,66 +51,92 @@ final class ExternalAliasResolver {
     return type == Type.A || type == Type.AAAA || type == Type.ANY || type == Type.SRV;
   }
 
-  /// @param names the names that the answer points to
-  /// @param done receives the answer with the records of these names, as far as there are any
-  void complete(
-      CallerId caller,
-      DnsConfig config,
-      Answer answer,
-      List<Name> names,
-      int type,
-      Consumer<Answer> done) {
-    int wanted = type == Type.AAAA ? Type.AAAA : Type.A;
-    next(
-        caller,
-        config,
-        answer,
-        new ArrayDeque<>(names.stream().limit(MAX_NAMES).toList()),
-        wanted,
-        done);
+  /// @param done receives the answer with the addresses that were found, on the event loop
+  void complete(CallerId caller, LookupRequest request, Answer answer, Consumer<Answer> done) {
+    int slots = Math.max(MIN_SLOTS, answer.choices().size());
+    boolean mayWait = waiting.tryReserve(caller, slots);
+    DnsConfig config = request.config();
+    long limitNanos =
+        mayWait ? config.recursorTimeout().multipliedBy(config.recursors().size()).toNanos() : 0;
+    Consumer<List<RecordGroup>> finish =
+        choices -> {
+          if (mayWait) {
+            waiting.release(caller, slots);
+          }
+          done.accept(answer.with(choices));
+        };
+    new Completion(caller, request, answer.choices(), limitNanos, finish).advance();
   }
 
-  private void next(
-      CallerId caller,
-      DnsConfig config,
-      Answer answer,
-      Deque<Name> names,
-      int type,
-      Consumer<Answer> done) {
-    Name name = names.poll();
-    if (name == null) {
-      done.accept(answer);
-      return;
+  /// The lookups for one answer.
+  private final class Completion {
+    private final CallerId caller;
+    private final LookupRequest request;
+    private final List<RecordGroup> choices;
+    private final long deadlineNanos;
+    private final Consumer<List<RecordGroup>> done;
+    private int next;
+    private int running;
+
+    Completion(
+        CallerId caller,
+        LookupRequest request,
+        List<RecordGroup> choices,
+        long limitNanos,
+        Consumer<List<RecordGroup>> done) {
+      this.caller = caller;
+      this.request = request;
+      this.choices = new ArrayList<>(choices);
+      this.done = done;
+      deadlineNanos = loop.ticker().nanoTime() + limitNanos;
     }
-    recursor.ask(
-        caller,
-        config,
-        question(name, type),
-        false,
-        found -> next(caller, config, answer.completed(name, records(found)), names, type, done));
-  }
 
-  private byte[] question(Name name, int type) {
-    Header header = new Header(random.nextInt(1 << 16));
-    header.setFlag(Flags.RD);
-    Message message = new Message();
-    message.setHeader(header);
-    message.addRecord(Record.newRecord(name, type, DClass.IN), Section.QUESTION);
-    return message.toWire();
-  }
-
-  private static List<Record> records(Optional<byte[]> answer) {
-    if (answer.isEmpty()) {
-      return List.of();
+    void advance() {
+      while (running < CONCURRENT_LOOKUPS && next < choices.size()) {
+        int position = next++;
+        choices
+            .get(position)
+            .externalTarget(request.zone())
+            .ifPresent(host -> resolve(position, host));
+      }
+      if (running == 0) {
+        done.accept(choices);
+      }
     }
-    try {
-      return new Message(answer.get())
-          .getSection(Section.ANSWER).stream()
-              .filter(record -> mayBeIncomplete(record.getType()) || record.getType() == Type.CNAME)
-              .limit(Lookup.FOLLOWED_RECORDS)
-              .toList();
-    } catch (IOException | IllegalArgumentException _) {
-      return List.of();
+
+    private void resolve(int position, Name host) {
+      DnsConfig config = request.config();
+      int type = request.question().type() == Type.SRV ? Type.ANY : request.question().type();
+      boolean mayWait = loop.ticker().nanoTime() - deadlineNanos < 0;
+      CompletableFuture<List<Record>> found =
+          shared.find(
+              new SharedAnswers.Host(host, type, config.recursors()),
+              () ->
+                  mayWait
+                      ? HostLookup.start(recursor, caller, config, host, type)
+                      : CompletableFuture.completedFuture(List.of()));
+      if (found.isDone()) {
+        add(position, found);
+      } else if (mayWait) {
+        running++;
+        // Another event loop may have started the lookup.
+        AsyncErrors.whenDone(
+            found,
+            (_, _) ->
+                loop.execute(() -> {
+                  running--;
+                  add(position, found);
+                  advance();
+                }));
+      }
+    }
+
+    private void add(int position, CompletableFuture<List<Record>> found) {
+      if (found.isCompletedExceptionally()) {
+        AsyncErrors.report(found);
+      } else {
+        choices.set(position, choices.get(position).completed(found.resultNow()));
+      }
     }
   }
 }

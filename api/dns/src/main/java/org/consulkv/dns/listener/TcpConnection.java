@@ -1,11 +1,13 @@
 package org.consulkv.dns.listener;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +20,8 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.connections.ConnectionSlots;
 import org.consulkv.limits.memory.OutputBudget;
 
-/// Receives the queries of a TCP connection. They may be answered in any order.
+/// Receives the queries of a TCP connection. They may be answered in any order. If the client
+/// closes its sending side, the connection is closed after the last answer.
 ///
 /// Threading: confined to its channel's event loop.
 final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
@@ -29,6 +32,7 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private final Timer timer;
   private final ConnectionSlots.Slot slot;
   private int unanswered;
+  private boolean isInputClosed;
 
   TcpConnection(
       QueryHandler queries, RandomGenerator random, Timer timer, ConnectionSlots.Slot slot) {
@@ -69,6 +73,15 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent && unanswered == 0) {
       var _ = context.close();
+    } else if (event instanceof ChannelInputShutdownEvent) {
+      isInputClosed = true;
+      closeIfDone(context.channel());
+    }
+  }
+
+  private void closeIfDone(Channel channel) {
+    if (isInputClosed && unanswered == 0) {
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
   }
 
@@ -148,6 +161,7 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         written.addListener(_ -> charge.end());
       }
       written.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+      closeIfDone(channel);
     }
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.dns.lookup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
@@ -29,24 +30,29 @@ final class AliasResolver {
     if (depth > 0
         && NodeAnswers.isAddressType(question.type())
         && zone.contains(alias.getTarget())) {
-      next.apply(question.of(alias.getTarget())).choices().stream()
-          .flatMap(choice -> choice.records().stream())
-          .filter(record -> record.getType() != Type.TXT)
-          .limit(Lookup.FOLLOWED_RECORDS)
-          .forEach(records::add);
+      records.addAll(resolve(question.of(alias.getTarget())));
     }
     return new RecordGroup(records, List.of());
   }
 
-  /// The addresses of the target of an SRV record, if it is in the agent's domains.
+  /// The aliases and addresses of the target of an SRV record, if it is in the agent's domains.
   List<Record> addresses(Name host, Question question) {
     if (depth == 0 || !zone.contains(host)) {
       return List.of();
     }
-    return next.apply(new Question(host, Type.ANY, question.asker())).choices().stream()
-        .flatMap(choice -> choice.records().stream())
-        .filter(record -> record.getType() != Type.TXT)
-        .limit(Lookup.FOLLOWED_RECORDS)
+    return resolve(new Question(host, Type.ANY, question.asker()));
+  }
+
+  /// A name has either one alias or addresses.
+  private List<Record> resolve(Question question) {
+    List<RecordGroup> choices = next.apply(question).choices();
+    if (!choices.isEmpty() && choices.getFirst().records().getFirst() instanceof CNAMERecord) {
+      return choices.getFirst().records();
+    }
+    return choices.stream()
+        .map(choice -> choice.records().getFirst())
+        .filter(Answer::isAddress)
+        .limit(DnsLimits.ADDRESSES_PER_HOST)
         .toList();
   }
 }

@@ -1,9 +1,11 @@
 package org.consulkv.dns.lookup;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -63,27 +65,55 @@ public record Answer(
       return new RecordGroup(records, extras.stream().filter(extra -> !isNodeMeta(extra)).toList());
     }
 
-    /// The targets for which it has no records.
-    private List<Name> unresolvedTargets() {
-      if (records.size() == 1 && records.getFirst() instanceof CNAMERecord alias) {
-        return List.of(alias.getTarget());
-      }
-      return records.getFirst() instanceof SRVRecord service
-              && extras.stream().allMatch(RecordGroup::isNodeMeta)
-          ? List.of(service.getTarget())
-          : List.of();
+    private boolean isService() {
+      return records.getFirst() instanceof SRVRecord;
     }
 
-    private RecordGroup completed(Name target, List<Record> found) {
-      if (!unresolvedTargets().contains(target)) {
+    /// The first record, and those that lead from its target to addresses.
+    private List<Record> chain() {
+      return isService()
+          ? Stream.concat(records.stream(), extras.stream().filter(it -> !isNodeMeta(it))).toList()
+          : records;
+    }
+
+    /// The name outside the agent's domains at which its records end without an address.
+    public Optional<Name> externalTarget(Zone zone) {
+      return target(chain().getLast()).filter(name -> !zone.contains(name));
+    }
+
+    private static Optional<Name> target(Record record) {
+      return switch (record) {
+        case SRVRecord service -> Optional.of(service.getTarget());
+        case CNAMERecord alias -> Optional.of(alias.getTarget());
+        default -> Optional.empty();
+      };
+    }
+
+    /// Adds the aliases and addresses of its [#externalTarget].
+    public RecordGroup completed(List<Record> found) {
+      return withTarget(Stream.concat(chain().stream().skip(1), found.stream()));
+    }
+
+    /// Gives the addresses at the end of a chain of aliases as those of the first record's target,
+    /// with the shortest TTL of that chain.
+    public RecordGroup flattened() {
+      if (records.size() == 1
+          && (extras.isEmpty() || !(extras.getFirst() instanceof CNAMERecord))) {
         return this;
       }
-      if (!(records.getFirst() instanceof CNAMERecord alias)) {
-        return new RecordGroup(records, Stream.concat(found.stream(), extras.stream()).toList());
-      }
-      List<Record> all = new ArrayList<>(List.of(alias));
-      all.addAll(found);
-      return new RecordGroup(all, extras);
+      Name target = target(records.getFirst()).orElseThrow();
+      List<Record> rest = chain().stream().skip(1).toList();
+      long ttl = rest.stream().mapToLong(Record::getTTL).min().orElse(0);
+      return withTarget(rest.stream().filter(Answer::isAddress).map(it -> copy(it, target, ttl)));
+    }
+
+    /// Replaces the records about the first one's target.
+    private RecordGroup withTarget(Stream<Record> about) {
+      return isService()
+          ? new RecordGroup(
+              records,
+              Stream.concat(about, extras.stream().filter(RecordGroup::isNodeMeta)).toList())
+          : new RecordGroup(Stream.concat(Stream.of(records.getFirst()), about).toList(), extras);
     }
   }
 
@@ -124,26 +154,54 @@ public record Answer(
     return new Answer(Rcode.NOERROR, choices, Order.FIXED, 0, List.of(), List.of());
   }
 
-  /// The names outside the agent's domains to which the records point.
-  public List<Name> externalTargets(Zone zone) {
-    return choices.stream()
-        .flatMap(choice -> choice.unresolvedTargets().stream())
-        .filter(name -> !zone.contains(name))
-        .distinct()
-        .toList();
+  /// Whether the record is an IPv4 or IPv6 address.
+  public static boolean isAddress(Record record) {
+    return record.getType() == Type.A || record.getType() == Type.AAAA;
   }
 
-  /// This answer, completed with the records of a name to which it points.
-  public Answer completed(Name target, List<Record> found) {
+  /// Copies the type and data of a record.
+  public static Record copy(Record record, Name owner, long ttl) {
+    return Record.newRecord(owner, record.getType(), DClass.IN, ttl, record.rdataToWireCanonical());
+  }
+
+  /// Keeps only aliases and records of the asked type. Some clients, such as nginx, reject a
+  /// response with others.
+  ///
+  /// @param proof the authority section if no choice is left
+  Answer ofType(int type, List<Record> proof) {
+    Predicate<RecordGroup> isAsked =
+        choice -> {
+          int given = choice.records().getFirst().getType();
+          return type == Type.ANY || given == type || given == Type.CNAME;
+        };
+    if (choices.stream().allMatch(isAsked)) {
+      return this;
+    }
+    List<RecordGroup> kept = choices.stream().filter(isAsked).toList();
     return new Answer(
         rcode,
-        choices.stream().map(choice -> choice.completed(target, found)).toList(),
+        kept,
         order,
         most,
-        authority,
+        kept.isEmpty() ? proof : authority,
         extras,
         restricted,
         belowThreshold);
+  }
+
+  /// The number of choices for a client that accepts a response of any size.
+  public int offered() {
+    return most == 0 ? choices.size() : Math.min(most, choices.size());
+  }
+
+  /// Whether a choice has an [external target][RecordGroup#externalTarget].
+  public boolean hasExternalTargets(Zone zone) {
+    return choices.stream().anyMatch(choice -> choice.externalTarget(zone).isPresent());
+  }
+
+  /// This answer with other choices.
+  public Answer with(List<RecordGroup> others) {
+    return new Answer(rcode, others, order, most, authority, extras, restricted, belowThreshold);
   }
 
   /// Whether a choice has node metadata among its additional records.
@@ -154,7 +212,6 @@ public record Answer(
 
   /// This answer without node metadata among the additional records of its choices.
   public Answer withoutNodeMeta() {
-    List<RecordGroup> shortened = choices.stream().map(RecordGroup::withoutNodeMeta).toList();
-    return new Answer(rcode, shortened, order, most, authority, extras, restricted, belowThreshold);
+    return with(choices.stream().map(RecordGroup::withoutNodeMeta).toList());
   }
 }

@@ -44,9 +44,6 @@ public final class Lookup {
   /// Maximum number of aliases that are resolved for a question.
   static final int FOLLOWED_ALIASES = 3;
 
-  /// Maximum number of records that are added for an alias.
-  public static final int FOLLOWED_RECORDS = 5;
-
   private static final int V4_HEX = 8;
   private static final int V6_HEX = 32;
 
@@ -90,7 +87,9 @@ public final class Lookup {
           foundNothing && !seesAll(catalogReader, question) ? answer.asRestricted() : answer);
     }
     return Zone.isReverse(question.name())
-        ? new ReverseAnswers(zone).answer(catalogReader, question.name())
+        ? new ReverseAnswers(zone)
+            .answer(catalogReader, question.name())
+            .map(it -> it.ofType(question.type(), List.of()))
         : Optional.empty();
   }
 
@@ -111,7 +110,8 @@ public final class Lookup {
     var name = (OfService) ParsedName.of(zone.labels(question.name()), question.type());
     Lookup asked = answering(question);
     Answer answer =
-        service(new InstanceAnswers(asked.zone, aliases, asked.soa, report), all, name, question);
+        service(new InstanceAnswers(asked.zone, aliases, asked.soa, report), all, name, question)
+            .ofType(question.type(), List.of(asked.soa));
     return metAlias.get()
         ? Optional.empty()
         : Optional.of(
@@ -149,7 +149,8 @@ public final class Lookup {
         ParsedName subject = ParsedName.of(zone.labels(question.name()), question.type());
         yield zone.isElsewhere(subject)
             ? missing()
-            : about(catalogReader, subject, question, aliases);
+            : about(catalogReader, subject, question, aliases)
+                .ofType(question.type(), List.of(soa));
       }
     };
   }
@@ -247,8 +248,7 @@ public final class Lookup {
         isOrdered ? Order.NEAREST : Order.ANY);
   }
 
-  /// Answers with the address that the name contains. Its family determines the type of the record,
-  /// not the question.
+  /// Answers with the address that the name contains.
   private Answer address(Name owner, String hex) {
     if (hex.length() != V4_HEX && hex.length() != V6_HEX) {
       return Answer.empty(Rcode.NOERROR);

@@ -154,11 +154,17 @@ public final class DnsResponse {
     return choices[taken];
   }
 
+  /// Writes all addresses first, because HAProxy 2.6 loses one that follows a record of another
+  /// type.
+  ///
   /// @return the number of additional records
   private int writeExtras(ByteBuf out, int start, int taken, int room) {
     int added = 0;
     for (int i = 0; i < taken; i++) {
-      added += choices[i].writeExtras(out, start);
+      choices[i].writeAddresses(out, start);
+    }
+    for (int i = 0; i < taken; i++) {
+      added += choices[i].writeOtherExtras(out, start);
     }
     int left = room;
     for (EncodedRecord extra : content.extras()) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -54,8 +55,13 @@ final class EncodedRecord {
   /// @param isStale whether the records are stale ones
   static EncodedRecord[] all(List<Record> records, Name question, boolean isStale) {
     return records.stream()
-        .map(record -> of(record, question, NOWHERE, isStale))
+        .map(record -> of(record, question, isStale))
         .toArray(EncodedRecord[]::new);
+  }
+
+  /// Encodes a record that does not refer to another one.
+  static EncodedRecord of(Record record, Name question, boolean isStale) {
+    return of(record, question, NOWHERE, isStale);
   }
 
   /// Encodes a record about the target of another one.
@@ -83,6 +89,7 @@ final class EncodedRecord {
   private static Name target(Record lead) {
     return switch (lead) {
       case SRVRecord service -> service.getTarget();
+      case CNAMERecord alias -> alias.getTarget();
       case NSRecord server -> server.getTarget();
       default -> Name.root;
     };

@@ -1,14 +1,20 @@
 package org.consulkv.dns.message;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.random.RandomGenerator;
 import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Answer.Order;
+import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.DNSOutput;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Flags;
+import org.xbill.DNS.Header;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -24,6 +30,12 @@ import org.xbill.DNS.Type;
 public record ResponseBuilder(DnsConfig config, boolean lastKnown) {
   private static final byte[] NOTHING = {};
 
+  /// The length of a record with a compressed name, without its data.
+  private static final int RECORD_BYTES = 12;
+
+  /// The length of an A record with a compressed name.
+  private static final int ADDRESS_BYTES = RECORD_BYTES + 4;
+
   /// The Extended DNS Error "Other" (RFC 8914, 4.1), which may accompany a successful answer.
   private static final byte[] BELOW_THRESHOLD =
       new ExtendedErrorCodeOption(
@@ -38,35 +50,68 @@ public record ResponseBuilder(DnsConfig config, boolean lastKnown) {
   /// An authoritative answer. SRV records come with node metadata only if the whole answer fits, so
   /// that metadata never displaces instances or their addresses.
   public DnsResponse answer(DnsQuery query, Record question, Answer answer) {
+    return answer(query, question, answer, answer.offered());
+  }
+
+  /// Encodes the choices of [#select].
+  ///
+  /// @param offered [Answer#offered] of the whole answer; a response with fewer is truncated
+  public DnsResponse answer(DnsQuery query, Record question, Answer answer, int offered) {
     if (question.getType() != Type.SRV || !answer.hasNodeMeta()) {
-      return encode(query, question, answer);
+      return encode(query, question, answer, offered);
     }
-    if (answer.choices().size() <= mostAnswers(query)) {
-      DnsResponse whole = encode(query, question, answer);
+    if (offered <= Math.min(answer.choices().size(), mostAnswers(query))) {
+      DnsResponse whole = encode(query, question, answer, offered);
       if (whole.bytes() <= query.mostBytes()) {
         return whole;
       }
     }
-    return encode(query, question, answer.withoutNodeMeta());
+    return encode(query, question, answer.withoutNodeMeta(), offered);
   }
 
-  private DnsResponse encode(DnsQuery query, Record question, Answer answer) {
+  /// Selects the choices for one response: about as many as it can hold with an address for each.
+  public Answer select(DnsQuery query, Answer answer, RandomGenerator random) {
+    List<RecordGroup> choices = new ArrayList<>(answer.choices());
+    int most = Math.min(answer.offered(), mostAnswers(query));
+    int taken = 0;
+    for (int bytes = 0; taken < most && bytes < query.mostBytes(); taken++) {
+      if (answer.order() == Order.ANY) {
+        Collections.swap(choices, taken, random.nextInt(taken, choices.size()));
+      }
+      Record first = choices.get(taken).records().getFirst();
+      bytes +=
+          RECORD_BYTES
+              + first.rdataToWireCanonical().length
+              + (first.getType() == Type.SRV ? ADDRESS_BYTES : 0);
+    }
+    return answer.with(choices.subList(0, taken));
+  }
+
+  private DnsResponse encode(DnsQuery query, Record question, Answer answer, int offered) {
     boolean far = query.mostBytes() > EncodedRecord.POINTER_REACH;
     Name name = config.compression() ? question.getName() : Name.root;
-    EncodedRecordGroup[] choices =
-        answer.choices().stream()
-            .map(choice -> EncodedRecordGroup.of(choice, name, far, lastKnown))
-            .toArray(EncodedRecordGroup[]::new);
-    int offered = answer.most() == 0 ? choices.length : Math.min(answer.most(), choices.length);
+    byte[] asked = bytes(question);
+    byte[] opt = opt(query, answer.order() == Order.NEAREST, extendedError(answer));
+    int room = query.mostBytes() - Header.LENGTH - asked.length - opt.length;
+    EncodedRecordGroup[] choices = new EncodedRecordGroup[answer.choices().size()];
+    for (int i = 0; i < choices.length; i++) {
+      RecordGroup choice = answer.choices().get(i);
+      // The target of an SRV record must not be an alias (RFC 2782), and HAProxy relies on that.
+      RecordGroup given = question.getType() == Type.SRV ? choice.flattened() : choice;
+      choices[i] = EncodedRecordGroup.of(given, name, far, lastKnown);
+      if (choices[i].size() > room) {
+        choices[i] = EncodedRecordGroup.of(choice.flattened(), name, far, lastKnown);
+      }
+    }
+    int most = Math.min(Math.min(offered, choices.length), mostAnswers(query));
     return new DnsResponse(
         new DnsResponse.Content(
             flags(query, answer.rcode()) | DnsQuery.bit(Flags.AA),
-            bytes(question),
-            opt(query, answer.order() == Order.NEAREST, extendedError(answer)),
+            asked,
+            opt,
             choices,
             answer.order() == Order.ANY,
-            new DnsResponse.Limits(
-                offered, Math.min(offered, mostAnswers(query)), query.mostBytes(), cutFlag()),
+            new DnsResponse.Limits(offered, most, query.mostBytes(), cutFlag()),
             EncodedRecord.all(answer.authority(), name, lastKnown),
             EncodedRecord.all(answer.extras(), name, lastKnown),
             answer.restricted()));

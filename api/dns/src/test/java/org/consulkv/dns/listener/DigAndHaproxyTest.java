@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -97,6 +98,33 @@ class DigAndHaproxyTest {
     }
   }
 
+  /// Each host name is an alias, and every node has metadata, which the answers also contain.
+  @Test
+  void haproxyUsesAllInstancesWhoseAddressesAreAliases() throws Exception {
+    Set<String> names = new HashSet<>();
+    List<String> zone = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      String name = "n" + i;
+      names.add(name);
+      zone.add(name + ".example.com. 60 CNAME lb.example.net.");
+      catalog.nodeWithMeta(name, "10.0.0.1", Map.of("rack", "r" + i, "zone", "west"));
+      catalog.instanceAt(name, "web", backend(name), name + ".example.com");
+    }
+    zone.add("lb.example.net. 60 A 127.0.0.1");
+    try (var recursor = FakeRecursor.serving(zone.toArray(String[]::new))) {
+      catalog.reload("recursors = [\"" + recursor.address() + "\"]");
+      int port = FreePort.next();
+      Process proxy = haproxy(port);
+      try {
+        await(port, names::equals);
+        assertThat(recursor.asked()).as("HAProxy has needed no lookups of its own").isEqualTo(12);
+      } finally {
+        proxy.destroy();
+        assertThat(proxy.waitFor(20, TimeUnit.SECONDS)).isTrue();
+      }
+    }
+  }
+
   private Process haproxy(int port) throws IOException {
     Path config =
         Files.writeString(
@@ -120,7 +148,7 @@ class DigAndHaproxyTest {
               default_backend web
             backend web
               balance roundrobin
-              server-template web 4 _web._tcp.service.consul resolvers consul resolve-prefer ipv4 init-addr none
+              server-template web 12 _web._tcp.service.consul resolvers consul resolve-prefer ipv4 init-addr none
             """
                 .formatted(listening.port(), port));
     return new ProcessBuilder("haproxy", "-db", "-f", config.toString())

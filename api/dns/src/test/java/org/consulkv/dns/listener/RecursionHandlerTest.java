@@ -2,15 +2,24 @@ package org.consulkv.dns.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.consulkv.dns.TestCatalog;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
@@ -153,5 +162,41 @@ class RecursionHandlerTest {
       assertThat(listening.ask("1.0.0.127.in-addr.arpa", Type.PTR).getRcode()).isZero();
       assertThat(upstream.asked()).isOne();
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("transports")
+  void answersAClientThatHasClosedItsSendingSideAndThenCloses(SocketTransport transport)
+      throws IOException {
+    try (FakeRecursor upstream = FakeRecursor.knowing("192.0.2.1");
+        var listening =
+            new TestDnsListener(
+                new TestCatalog("recursors = [\"" + upstream.address() + "\"]"), transport);
+        var client = new Socket(InetAddress.getLoopbackAddress(), listening.port())) {
+      listening.catalog.node("a", "a.example.com");
+      // Less than the idle timeout, after which the listener would close the connection anyway.
+      client.setSoTimeout((int) DnsLimits.IDLE_TIMEOUT.toMillis() - 1000);
+      List<String> names = List.of("example.com", "a.node.consul", "node1.node.consul");
+      int queries = 2 * DnsLimits.QUERIES_PER_CONNECTION;
+      for (int i = 0; i < queries; i++) {
+        client
+            .getOutputStream()
+            .write(TestDnsListener.framed(TestDnsListener.message(names.get(i % 3), Type.A)));
+      }
+      client.shutdownOutput();
+
+      var in = new DataInputStream(client.getInputStream());
+      for (int i = 0; i < queries; i++) {
+        assertThat(answers(new Message(in.readNBytes(in.readUnsignedShort()))))
+            .last()
+            .asString()
+            .contains(" A ");
+      }
+      assertThat(in.read()).isEqualTo(-1);
+    }
+  }
+
+  static Set<SocketTransport> transports() {
+    return EnumSet.of(SocketTransport.NIO, SocketTransport.best());
   }
 }

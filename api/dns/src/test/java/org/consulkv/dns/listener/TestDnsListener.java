@@ -8,6 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.TestCatalog;
@@ -71,6 +72,12 @@ final class TestDnsListener implements AutoCloseable {
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /// The message with its length, as it is sent over TCP.
+  static byte[] framed(Message message) {
+    byte[] bytes = message.toWire();
+    return ByteBuffer.allocate(2 + bytes.length).putShort((short) bytes.length).put(bytes).array();
   }
 
   Message ask(Message question, boolean tcp) {

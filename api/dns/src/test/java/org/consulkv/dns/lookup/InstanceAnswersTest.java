@@ -119,6 +119,7 @@ class InstanceAnswersTest {
 
     assertThat(catalog.ask("web.service.consul", Type.AAAA)).containsExactly(SOA);
     assertThat(catalog.ask("web.service.consul", Type.MX)).containsExactly(SOA);
+    assertThat(catalog.ask("web.service.consul", Type.TXT)).containsExactly(SOA);
     assertThat(catalog.ask("web.service.consul", Type.ANY)).hasSize(1);
   }
 
@@ -160,15 +161,6 @@ class InstanceAnswersTest {
     catalog.instanceAt("a", "web", 80, "web.service.consul");
 
     assertThat(catalog.ask("web.service.consul", Type.SRV)).hasSizeLessThan(8);
-  }
-
-  @Test
-  void returnsAddressesForTxtQueries() {
-    catalog.node("c", "2001:db8::1").instance("a", "web", 80).instance("c", "web", 80);
-
-    assertThat(catalog.ask("web.service.consul", Type.TXT))
-        .containsExactly(
-            "web.service.consul. 0 A 10.0.0.1", "web.service.consul. 0 AAAA 2001:db8:0:0:0:0:0:1");
   }
 
   @Test
@@ -248,8 +240,9 @@ class InstanceAnswersTest {
 
     Answer answer = catalog.look("web.service.consul", Type.SRV).orElseThrow();
 
-    assertThat(answer.externalTargets(Zone.of(catalog.config()))).containsExactly(target);
-    assertThat(answer.completed(target, List.of(address)).choices().getFirst().extras())
+    assertThat(answer.choices().getFirst().externalTarget(Zone.of(catalog.config())))
+        .contains(target);
+    assertThat(answer.choices().getFirst().completed(List.of(address)).extras())
         .map(TestCatalog::text)
         .containsExactly("example.com. 0 A 10.0.0.9", "m.node.dc1.consul. 0 TXT \"k=v\"");
   }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Type;
 
 class LookupTest {
@@ -101,11 +104,43 @@ class LookupTest {
   void returnsTheAddressThatANameContains() {
     assertThat(catalog.ask("0A000001.addr.consul", Type.A))
         .containsExactly("0a000001.addr.consul. 0 A 10.0.0.1");
-    assertThat(catalog.ask("20010db8000000000000000000000001.addr.dc1.consul", Type.A))
+    assertThat(catalog.ask("0a090701.addr.dc1.consul", Type.AAAA)).containsExactly("- " + SOA);
+    assertThat(catalog.ask("20010db8000000000000000000000001.addr.dc1.consul", Type.AAAA))
         .containsExactly(
             "20010db8000000000000000000000001.addr.dc1.consul. 0 AAAA 2001:db8:0:0:0:0:0:1");
     assertThat(catalog.ask("0a0000.addr.consul", Type.A)).isEmpty();
     assertThat(catalog.ask("0a00000g.addr.consul", Type.A)).containsExactly("NXDOMAIN", "- " + SOA);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {Type.A, Type.AAAA, Type.TXT, Type.SRV, Type.PTR, Type.CNAME, Type.MX, Type.HTTPS})
+  void answersOnlyWithAliasesAndRecordsOfTheAskedType(int type) {
+    catalog.nodeWithMeta("a", "10.0.0.1", Map.of("k", "v")).node("b", "2001:db8::1");
+    catalog.instance("a", "web", 80).instance("b", "web", 80);
+    catalog.node("c", "0a000001.addr.consul").instance("c", "db", 80);
+    var instances = catalog.health("web");
+    catalog.runQueriesWith((_, _, _) -> TestCatalog.executed(instances, "", ""));
+
+    for (String name :
+        List.of(
+            "0a000001.addr.consul",
+            "20010db8000000000000000000000001.addr.dc1.consul",
+            "a.node.consul",
+            "b.node.consul",
+            "c.node.consul",
+            "web.service.consul",
+            "_web._tcp.service.consul",
+            "db.service.consul",
+            "any.query.consul",
+            "1.0.0.10.in-addr.arpa")) {
+      Answer answer = catalog.look(name, type).orElseThrow();
+      assertThat(answer.rcode()).as(name).isZero();
+      assertThat(answer.choices())
+          .as(name)
+          .flatMap(Answer.RecordGroup::records)
+          .allMatch(record -> record.getType() == type || record.getType() == Type.CNAME);
+    }
   }
 
   @Test
