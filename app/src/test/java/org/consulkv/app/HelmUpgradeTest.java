@@ -43,7 +43,7 @@ class HelmUpgradeTest {
     assertThat(release.get("kv/lock").findPath("Session").asText()).isEqualTo(session);
     assertThat(secrets()).isEqualTo(secrets);
     assertThat(nodeIds()).isEqualTo(ids);
-    assertHasTheNewFeatures();
+    assertHasTheFeaturesOfANewInstallation();
   }
 
   private void installPreviousRelease() {
@@ -89,7 +89,7 @@ class HelmUpgradeTest {
 
   /// The certificates have the Service's name, which `helm test` verifies, a registration is
   /// agentless, and the activity log has it.
-  private void assertHasTheNewFeatures() {
+  private void assertHasTheFeaturesOfANewInstallation() {
     assertThat(release.runGuide("helm test")).contains("Succeeded");
     node.run(
         release.curl("agent/service/register")

@@ -330,9 +330,9 @@ class NewerSidecarsTest {
             .<ObjectNode>deepCopy()
             .retain("MutualTLSMode", "AccessLogs", "EnvoyExtensions")
             .toString();
+    assertThat(server.answer("POST", "/v1/operator/upgrade/finalize", "")).contains("StateVersion");
     synchronize(agent, merged.substring(1, merged.length() - 1));
 
-    assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.ENVOY_SETTINGS);
     for (JsonNode proxy :
         List.of(
             json(server.get("/v1/health/connect/web").substring(4)).at("/0/Service/Proxy"),
@@ -354,15 +354,17 @@ class NewerSidecarsTest {
   }
 
   @Test
-  void raisesTheStateVersionForEnvoySettingsInATransaction() {
-    put(
-        "txn",
+  void refusesEnvoySettingsInATransactionUntilTheUpgradeIsFinalized() {
+    String transaction =
         """
-        [{'Service':{'Verb':'set','Node':'n','Service':{'Kind':'connect-proxy','Service':'p','Port':1,
-          'Proxy':{'DestinationServiceName':'web','MutualTLSMode':'strict'}}}}]
-        """);
+        [{"Service":{"Verb":"set","Node":"n","Service":{"Kind":"connect-proxy","Service":"p","Port":1,
+          "Proxy":{"DestinationServiceName":"web","MutualTLSMode":"strict"}}}}]
+        """;
 
-    assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.ENVOY_SETTINGS);
+    assertThat(server.put("/v1/txn", transaction))
+        .startsWith("400")
+        .contains("consul operator upgrade finalize");
+    assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.FIRST);
   }
 
   @Test

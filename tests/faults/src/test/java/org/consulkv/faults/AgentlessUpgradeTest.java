@@ -5,11 +5,14 @@ import static org.consulkv.faults.node.Retry.succeed;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.kv.KvJson;
+import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
@@ -21,7 +24,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers behind a load balancer get the setting for agentless registration together with their
-/// upgrade, as with the Helm chart. Until then, each of them has its own copy of an instance.
+/// upgrade, as with the Helm chart. They run the previous release at a state version without
+/// agentless instances, so each of them has its own copy of an instance until it is finalized.
 @FaultTier
 class AgentlessUpgradeTest {
   private static final String VIRTUAL_NODE = "_agentless";
@@ -32,9 +36,14 @@ class AgentlessUpgradeTest {
   @Test
   void registersLocallyUntilTheUpgradeIsFinalizedAndThenDropsTheLocalCopies() {
     Distribution older = Distribution.previous(folder);
-    try (Cluster cluster = Cluster.start(folder, 3, it -> it.running(older).withAccessControl())) {
+    Distribution oldest = Distribution.withSecondStateVersion(folder);
+    var launched = new AtomicInteger();
+    UnaryOperator<NodeSettings> firstIsOldest =
+        it -> it.running(launched.getAndIncrement() == 0 ? oldest : older).withAccessControl();
+    try (Cluster cluster = Cluster.start(folder, 3, firstIsOldest)) {
       List<Node> servers = cluster.nodes();
       Node first = servers.getFirst();
+      restart(first, first.settings().running(older), servers);
       List<String> names = servers.stream().map(server -> server.settings().name()).toList();
       NodeSettings beforeUpgrade = first.settings();
       servers.forEach(server -> register(server, "web"));
@@ -49,7 +58,9 @@ class AgentlessUpgradeTest {
       awaitNodes(first, "early", names);
       awaitNodes(first, "web", names);
 
-      // The older release would not start if the setting had raised the state version.
+      assertRefusesExplicitRequests(first);
+      assertThat(succeed("read the version", () -> first.client().get("/v1/operator/upgrade")))
+          .containsPattern("\"StateVersion\": ?2");
       restart(first, beforeUpgrade, servers);
       restart(first, upgraded(first), servers);
 
@@ -73,6 +84,18 @@ class AgentlessUpgradeTest {
       awaitNodes(first, "web", List.of(VIRTUAL_NODE));
       awaitNodes(first, "early", names);
       Replicas.assertAgree(servers);
+    }
+  }
+
+  private static void assertRefusesExplicitRequests(Node server) {
+    for (Answer answer :
+        List.of(
+            server.client().put("/v1/agent/service/register?agentless", "{\"Name\":\"web\"}"),
+            server
+                .client()
+                .put("/v1/session/create", "{\"Node\":\"_agentless\",\"TTL\":\"1h\"}"))) {
+      assertThat(answer.reply().status()).isEqualTo(400);
+      assertThat(answer.reply().body()).contains("consul operator upgrade finalize");
     }
   }
 

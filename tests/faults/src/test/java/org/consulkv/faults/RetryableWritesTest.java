@@ -79,11 +79,12 @@ class RetryableWritesTest {
     }
   }
 
-  /// No agent restarts after the finalization, so each has to notice it while it runs.
+  /// The cluster starts at a state version without retryable writes. No agent restarts after the
+  /// finalization, so each has to notice it while it runs.
   @LongFaultsOnly
   @Test
   void noRequestFailsOnceAnUpgradeIsFinalized() throws Exception {
-    Distribution older = Distribution.previous(folder);
+    Distribution older = Distribution.withSecondStateVersion(folder);
     try (Cluster cluster = Cluster.start(folder, 3, it -> it.running(older).secured(true))) {
       Node client = cluster.startClientAgent(it -> it.running(older));
       for (Node agent : cluster.withClientAgents(cluster.nodes())) {
@@ -100,9 +101,8 @@ class RetryableWritesTest {
     }
   }
 
-  /// Requests may fail, as they do in release 2.0.
   @Test
-  void aClusterWithAnOlderServerAppliesNothingTwice() throws Exception {
+  void noRequestFailsInAClusterWithAnOlderServer() throws Exception {
     Distribution older = Distribution.previous(folder);
     var launched = new AtomicInteger();
     UnaryOperator<NodeSettings> firstIsOlder =
@@ -110,6 +110,7 @@ class RetryableWritesTest {
     try (Cluster cluster = Cluster.start(folder, 3, firstIsOlder)) {
       loseLeaders(cluster, cluster.startClientAgent(firstIsOlder), _ -> {});
 
+      assertThat(failures).isEmpty();
       assertAppliedOnce(cluster);
     }
   }

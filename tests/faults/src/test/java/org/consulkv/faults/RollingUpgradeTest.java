@@ -69,8 +69,7 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void losesNoWriteAndRefusesNewFeaturesUntilAllServersSupportThem() {
-
+  void losesNoWriteAndRefusesNewFeaturesUntilTheUpgradeIsFinalized() {
     Distribution older = Distribution.withFirstStateVersion(folder);
     Distribution next = Distribution.current();
     try (Cluster cluster =
@@ -82,16 +81,18 @@ class RollingUpgradeTest {
         replace(server, next, servers, load);
       }
 
-      // A downgrade is possible until a new feature was used.
+      // No request prevents a downgrade, although all servers support the feature.
       Node returning = servers.getFirst();
+      assertThat(useNewFeature(returning)).isNotEqualTo(200);
       replace(returning, older, servers, load);
       assertThat(useNewFeature(servers.getLast())).isNotEqualTo(200);
       replace(returning, next, servers, load);
 
+      awaitAnswer(returning, "Finalized the upgrade");
       Await.until(
           TimeLimits.HANG,
           () -> useNewFeature(returning) == 200,
-          () -> "the key is written once all servers are upgraded" + cluster.tails());
+          () -> "the key is written once the upgrade is finalized" + cluster.tails());
       load.stop();
       load.check();
       Replicas.assertAgree(servers);
@@ -110,10 +111,8 @@ class RollingUpgradeTest {
       List<Node> servers = cluster.nodes();
       Node client = cluster.startClientAgent(settings -> settings.running(next));
       client.awaitRegistered();
-      assertThat(finalizeUpgrade(client))
-          .containsAnyOf("the servers run a release before 2.1", "already finalized");
+      assertThat(finalizeUpgrade(client)).contains("already finalized");
 
-      // The leader is last, so it does not have the operation if it runs release 2.0.
       Node last = cluster.leader();
       cluster.others(last).forEach(server -> replace(server, next, servers, load));
       awaitAnswer(client, "server " + last.settings().name() + " runs an older release");

@@ -15,8 +15,7 @@ import org.consulkv.cli.json.JsonObject;
 /// One instance with a TTL check, which the agent or the cluster may lose at any time.
 ///
 /// Once the instance is known to be agentless, its heartbeats and its deregistration say so. They
-/// then also work on an agent without the setting. A registration asks only for what the user did,
-/// because that request raises the state version.
+/// then also work on an agent without the setting. A registration asks only for what the user did.
 ///
 /// Each request names this process by the time of its start. The agent refuses it with status 409
 /// if a later process has registered the ID.

@@ -94,8 +94,7 @@ final class CatalogRecords {
                 .with("Height", at.height()));
   }
 
-  /// Omits the settings that the version of the state does not have yet. An import does not raise
-  /// it, because it cannot ask the other servers.
+  /// Omits the settings that the version of the state does not have yet.
   static Service storable(Service service, Snapshot state, ConversionReport report) {
     Proxy proxy = service.mesh().proxy();
     if (proxy.requiredVersion() <= state.version()) {

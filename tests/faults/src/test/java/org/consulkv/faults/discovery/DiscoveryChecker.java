@@ -95,7 +95,11 @@ public final class DiscoveryChecker implements AutoCloseable {
   ///
   /// @param folder for the agents' data and logs
   public static DiscoveryChecker start(Path folder, long seed) {
-    Deployment deployment = Deployment.start(folder);
+    return start(Deployment.start(folder), seed);
+  }
+
+  /// The same on agents that are running. The checker closes the deployment.
+  static DiscoveryChecker start(Deployment deployment, long seed) {
     List<ActivityChecker> activity =
         List.of(
             new ActivityChecker(deployment.servers(), List.of(Subject.SERVICE, Subject.KEYS)),

@@ -44,20 +44,25 @@ class DiscoveryUpgradeTest {
 
   @Test
   void upgradesTheServersFirstAndThenDowngrades() {
-    Deployment deployment = startPreviousRelease();
-    try (var checker = DiscoveryChecker.startBeforeUpgrade(deployment, seed);
+    Distribution older = Distribution.previous(folder);
+    Deployment deployment = start(it -> Deployment.withAgentlessSetting(it).running(older));
+    try (var checker = DiscoveryChecker.start(deployment, seed);
         Load load = Load.startOn(localAgents(deployment), CLIENTS, seed)) {
       List<Node> agents = concat(allServers(deployment), deployment.clients());
       restart(checker, agents, DiscoveryUpgradeTest::upgraded);
-      restart(checker, agents.reversed(), downgrade());
+      restart(checker, agents.reversed(), it -> it.running(older));
 
       assertNothingIsLost(deployment, load);
     }
   }
 
+  /// Both datacenters are at state version 2, because their last upgrade was not finalized.
   @Test
   void upgradesTheClientAgentsFirstAndThenFinalizes() {
-    Deployment deployment = startPreviousRelease();
+    Distribution older = Distribution.previous(folder);
+    Distribution oldest = Distribution.withSecondStateVersion(folder);
+    Deployment deployment =
+        start(it -> it.running(List.of("server1", "remote").contains(it.name()) ? oldest : older));
     try (var checker = DiscoveryChecker.startBeforeUpgrade(deployment, seed);
         Load load = Load.startOn(localAgents(deployment), CLIENTS, seed)) {
       restart(
@@ -80,13 +85,12 @@ class DiscoveryUpgradeTest {
   /// The logs are short, so that servers load and receive snapshots of the other release. A client
   /// agent that left would be removed from the catalog, with the sessions of the workload. With
   /// faster elections, TLS handshakes on a busy machine would keep the servers without a leader.
-  private Deployment startPreviousRelease() {
-    Distribution older = Distribution.previous(folder);
+  private Deployment start(UnaryOperator<NodeSettings> release) {
     return Deployment.startSecured(
         folder,
         settings ->
-            settings
-                .running(older)
+            release
+                .apply(settings)
                 .with("leave_on_terminate", "false")
                 .with("performance", "{ raft_multiplier = 5 }")
                 .with("raft_snapshot_threshold", "100")
@@ -96,11 +100,6 @@ class DiscoveryUpgradeTest {
 
   private static NodeSettings upgraded(NodeSettings settings) {
     return Deployment.withAgentlessSetting(settings).running(Distribution.current());
-  }
-
-  private UnaryOperator<NodeSettings> downgrade() {
-    Distribution older = Distribution.previous(folder);
-    return settings -> settings.without("agentless").running(older);
   }
 
   private static void restart(

@@ -62,6 +62,12 @@ public record Distribution(Path executable, Map<String, String> environment, boo
     return withLatestStateVersion("FIRST", scratch.resolve("first-state-version"));
   }
 
+  /// The same with version 2, which has no agentless instances, retryable writes or activity log.
+  /// One such server gives a new cluster that version, as if its last upgrade was not finalized.
+  public static Distribution withSecondStateVersion(Path scratch) {
+    return withLatestStateVersion("KEY_PROBES", scratch.resolve("second-state-version"));
+  }
+
   /// @param constant the name of a constant in `StateVersion`
   private static Distribution withLatestStateVersion(String constant, Path classes) {
     return withChangedClass(

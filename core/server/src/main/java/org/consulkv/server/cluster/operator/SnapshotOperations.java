@@ -264,7 +264,8 @@ public final class SnapshotOperations {
     }
   }
 
-  /// All servers must support the version of the uploaded state.
+  /// Applying the restore would raise the state version to that of the upload, which only the
+  /// finalization of an upgrade may do.
   private void requireVersion(UploadedSnapshot received) {
     int version;
     try (InputStream state = received.open()) {

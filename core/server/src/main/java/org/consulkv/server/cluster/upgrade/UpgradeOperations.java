@@ -1,7 +1,6 @@
 package org.consulkv.server.cluster.upgrade;
 
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.operation.Action;
@@ -66,13 +65,9 @@ public final class UpgradeOperations {
                 ? CompletableFuture.completedFuture(result)
                 : context
                     .capability(StateUpgrade.class)
-                    .raise(status.latestVersion(), status.servers(), Finalize::refusal)
+                    .raise(status.latestVersion(), status.servers())
                     .thenApply(_ -> result);
           });
-    }
-
-    private static ApiException refusal(String reason) {
-      return new ApiException(ErrorKind.CONFLICT, "the upgrade cannot be finalized yet: " + reason);
     }
   }
 

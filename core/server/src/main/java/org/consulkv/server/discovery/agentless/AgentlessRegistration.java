@@ -38,8 +38,7 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.radix.WatchSet;
 
-/// Registers an agentless instance with its checks, or one check of an existing instance. It raises
-/// the state version if necessary.
+/// Registers an agentless instance with its checks, or one check of an existing instance.
 ///
 /// It needs `service:write`, also for an instance that it replaces. The leader would connect to the
 /// target of a probe, so that needs `node:write` on the virtual node too. No token is stored.

@@ -10,7 +10,7 @@ import org.consulkv.state.agentless.AgentlessNode;
 
 /// Creates the virtual node for a session that precedes the first agentless registration.
 public record VirtualNode(String datacenter, CommandProposer writes, Supplier<Snapshot> state) {
-  /// Completes when the node exists. Raises the state version if necessary.
+  /// Completes when the node exists.
   public CompletableFuture<Void> create(CallerId caller) {
     return AgentlessNode.of(state.get()).isPresent()
         ? CompletableFuture.completedFuture(null)

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. _Checked:_ writes are not paused, its names are valid, and the [MemoryGuard] admits its size.
 ///    It is stamped with the time if it needs one, and encoded. If [CommandSize] has an estimate
 ///    for it, as for most commands other than plain key writes, it is also decoded as a test.
-/// 2. _Waiting:_ for [StateUpgrade] to raise the state version if the command needs a later one,
-///    and then in the [CommandQueue], which is fair among callers.
+/// 2. _Waiting:_ in the [CommandQueue], which is fair among callers. Before that, [StateUpgrade]
+///    refuses a command that needs a later state version.
 /// 3. _Proposed:_ if the log has no leader, the command returns to the queue, until another server
 ///    leads or `rpc_hold_timeout` has passed.
 /// 4. _Ended:_ applied with an [Outcome], refused, or failed with [ErrorKind#UNKNOWN_OUTCOME].
@@ -279,14 +279,14 @@ public final class CommandProposer {
         RequestTrace.propagating(() -> queue.propose(share, cost, command, encoded));
     RequestTrace.current().enter(RequestTrace.Phase.QUEUE);
     return upgrade.isRequiredFor(command)
-        ? requireStateVersion(command.requiredVersion())
+        ? upgrade
+            .require(command.requiredVersion(), share, wait)
             .thenCompose(_ -> wait.call(share, proposal))
         : wait.call(share, proposal);
   }
 
-  /// Completes when the state has this version. Fails with an [ApiException] if a server does not
-  /// support it.
+  /// Fails with an [ApiException] if the state has an earlier version.
   public CompletableFuture<Void> requireStateVersion(int version) {
-    return upgrade.require(version);
+    return upgrade.require(version, CallerId.SYSTEM, leaderWait);
   }
 }

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
@@ -45,9 +44,9 @@ import org.slf4j.LoggerFactory;
 /// The decision waits for [#start]. Until then the state of a new leader may be empty only because
 /// it is still being replayed, and an upgraded cluster would be taken for a new one.
 ///
-/// **Any other cluster** keeps its version until [#raise] is called: for an operator who finalizes
-/// an upgrade, or for a command that needs a later version. This prevents a downgrade, so each
-/// server is asked, and one that does not answer counts as old.
+/// **Any other cluster** keeps its version until an operator finalizes the upgrade, which calls
+/// [#raise]. This prevents a downgrade, so each server is asked, and one that does not answer
+/// counts as old. Until then, [#require] refuses the commands and snapshots of later versions.
 ///
 /// Threading: thread-safe. The lock guards `leads` and `initial`, and is not held during calls.
 public final class StateUpgrade {
@@ -189,35 +188,48 @@ public final class StateUpgrade {
     return command.requiredVersion() > state.get().version();
   }
 
-  /// Completes when the state has this version. Fails with an [ApiException] that names the servers
-  /// which do not support it.
-  CompletableFuture<Void> require(int version) {
+  /// Fails with an [ApiException] if the state has an earlier version. The local state does not
+  /// prove that: this server may not have applied the latest version yet.
+  ///
+  /// @param wait repeats the attempt while there is no leader
+  CompletableFuture<Void> require(int version, CallerId caller, LeaderRetry wait) {
     if (version <= state.get().version()) {
       return CompletableFuture.completedFuture(null);
     }
-    return askServers()
-        .thenCompose(servers ->
-            raise(
-                version,
-                servers,
-                reason ->
-                    new ApiException(ErrorKind.REFUSED, "this cannot be written yet: " + reason)));
+    return wait.call(caller, () -> state.get().isNew() ? initialize() : log.readBarrier())
+        .thenRun(() -> {
+          int current = state.get().version();
+          if (current < version) {
+            throw notFinalized(version, current);
+          }
+        });
   }
 
-  /// Raises the version if all servers and the data allow it. On a follower, it then fails with
-  /// [ErrorKind#NO_LEADER].
+  private static ApiException notFinalized(int needed, int current) {
+    return new ApiException(
+        ErrorKind.BAD_REQUEST,
+        "this cannot be written yet: it needs state version "
+            + needed
+            + ", and the datacenter has version "
+            + current
+            + ". When all servers are upgraded, run \"consul operator upgrade finalize\"");
+  }
+
+  /// Raises the version. Fails with [ErrorKind#CONFLICT] if a server or the data prevents that, and
+  /// otherwise with [ErrorKind#NO_LEADER] on a follower.
   ///
   /// @param servers the result of [#askServers]
-  /// @param refusal creates the error from the obstacles
-  public CompletableFuture<Void> raise(
-      int version, List<Support> servers, Function<String, ApiException> refusal) {
+  public CompletableFuture<Void> raise(int version, List<Support> servers) {
     List<String> obstacles =
         Stream.concat(
                 servers.stream().flatMap(it -> it.obstacle(version).stream()),
                 obstacleInState(version).stream())
             .toList();
     if (!obstacles.isEmpty()) {
-      return CompletableFuture.failedFuture(refusal.apply(String.join("; ", obstacles)));
+      return CompletableFuture.failedFuture(
+          new ApiException(
+              ErrorKind.CONFLICT,
+              "the upgrade cannot be finalized yet: " + String.join("; ", obstacles)));
     }
     return leaderWait
         .unless(() -> !log.leads() && log.leader().isPresent())

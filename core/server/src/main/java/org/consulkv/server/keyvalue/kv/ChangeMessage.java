@@ -21,8 +21,7 @@ public final class ChangeMessage {
     }
   }
 
-  /// Returns the message, which may be empty. It does not raise the state version, because a remark
-  /// must not prevent a downgrade.
+  /// Returns the message, which may be empty.
   ///
   /// @throws ApiException if the history would not store it
   public static String storable(String message, Snapshot state) {
@@ -34,7 +33,7 @@ public final class ChangeMessage {
       throw refused("the key history: set kv_history.enabled on the servers");
     }
     if (state.version() < StateVersion.CHANGE_NOTES) {
-      throw refused("a finalized upgrade to release 2.1: run \"consul operator upgrade finalize\"");
+      throw refused("a finalized upgrade: run \"consul operator upgrade finalize\"");
     }
     return message;
   }

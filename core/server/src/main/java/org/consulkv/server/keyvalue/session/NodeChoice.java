@@ -65,7 +65,7 @@ public enum NodeChoice {
             || (this == AGENTLESS_AGENT && state.version() < StateVersion.AGENTLESS));
   }
 
-  /// The setting alone never raises the state version.
+  /// The setting has no effect before the state version has the virtual node.
   private boolean isVirtual(NewSession session, StateView state) {
     if (this == GIVEN) {
       return AgentlessNode.hasName(session.node());

@@ -98,10 +98,9 @@ class TokenLimiterTest {
             () -> node.run(new LoadOperations.SetLimit(new UUID(9, 9).toString(), 1)).join())
         .hasMessageContainingAll("stores no token", "without ACLs");
     assertThat(node.run(new LoadOperations.SetLimit(noisy.accessor(), 1)))
-        .as("no server reports its release")
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
-        .withMessageContaining("may run an older release");
+        .withMessageContaining("consul operator upgrade finalize");
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -31,6 +32,7 @@ import org.consulkv.server.cluster.upgrade.UpgradeOperations.Finalize;
 import org.consulkv.server.cluster.upgrade.UpgradeOperations.Finalized;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
@@ -47,6 +49,7 @@ import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateVersion;
+import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -85,8 +88,6 @@ class StateUpgradeTest {
 
   /// The version that each server reports; one that is not there does not answer.
   private final Map<String, Integer> versions = new HashMap<>();
-
-  private int reports;
 
   @Test
   void givesANewClusterTheLatestVersion() {
@@ -246,8 +247,6 @@ class StateUpgradeTest {
 
     assertThatThrownBy(() -> execute(server, new Finalize()).join())
         .hasMessageContaining("the node _agentless has a name that is now reserved");
-    assertThatThrownBy(() -> server.writes().requireStateVersion(LATEST).join())
-        .hasMessageContaining("the node _agentless has a name that is now reserved");
     assertThat(store.snapshot().version()).isOne();
 
     pool.is(AgentlessNode.NAME, Status.LEFT);
@@ -336,83 +335,53 @@ class StateUpgradeTest {
   }
 
   @Test
-  void raisesTheStateForTheFirstCommandThatNeedsIt() {
-    addServer("s2", true, 2);
-    addServer("s3", false, 2);
+  void refusesACommandOfALaterVersionUntilTheUpgradeIsFinalized() {
+    addServer("s2", true, LATEST);
     Server server = startOnOldState();
 
-    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
+    assertRefused(() -> propose(server, NEW));
+    assertRefused(() -> server.writes().proposeAsLeader(NEW).join());
+    assertRefused(() -> propose(server, AgentlessCommand.Register.ofNode("dc1")));
 
-    assertThat(store.snapshot().version()).isEqualTo(2);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void refusesNewCommandsWhileAMemberOfTheLogRunsAnOlderRelease(boolean voter) {
-    addServer("s2", true, 2);
-    addServer("s3", voter, 1);
-    Server server = startOnOldState();
-
-    assertRefused(server, "server s3 runs an older release (state version 1, needed is 2)");
-    versions.put("s3", 2);
+    execute(server, new Finalize()).join();
     assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
   }
 
   @Test
-  void refusesNewCommandsWhileAMemberOfTheLogDoesNotAnswer() {
-    addServer("s2", true, 2);
-    versions.remove("s2");
-    pool.is("s2", Status.FAILED);
-    assertRefused(startOnOldState(), "server s2 does not answer");
-  }
-
-  @Test
-  void refusesNewCommandsWhileAMemberOfTheLogIsNotInThePool() {
-    log.addPeer("s2", true);
-    assertRefused(startOnOldState(), "server s2 does not answer");
-  }
-
-  @Test
-  void refusesNewCommandsWhileAServerOfAnOlderReleaseIsAboutToJoin() {
-    pool.put(FakeClusterMembers.server("s4", 0));
-    versions.put("s4", 1);
-    Server server = startOnOldState();
-
-    assertRefused(server, "server s4 runs an older release");
-    pool.is("s4", Status.LEFT);
-    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
-  }
-
-  @Test
-  void callsNoServerOnceTheStateHasTheVersion() {
+  void acceptsACommandOfALaterVersionThatArrivesBeforeANewClusterHasItsVersion() {
+    log.failWith(Reason.UNKNOWN);
     Server server = startServer();
-    propose(server, NEW);
-    addServer("s2", true, 1);
-    int before = reports;
+    log.failWith(null);
 
     assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
-    assertThat(reports).isEqualTo(before);
   }
 
   @Test
-  void restoresANewerStateOnlyWhenAllServersKnowItsVersion(@TempDir Path spool) throws IOException {
+  void refusesToFinalizeWhileAMemberOfTheLogIsNotInThePool() {
+    log.addPeer("s2", true);
+
+    assertNotFinalized("server s2 does not answer");
+  }
+
+  @Test
+  void refusesToFinalizeWhileAServerOfAnOlderReleaseIsAboutToJoin() {
+    announce("s4", LATEST - 1);
+
+    assertNotFinalized("server s4 runs an older release");
+  }
+
+  @Test
+  void restoresASnapshotOfALaterVersionOnlyAfterTheUpgradeIsFinalized(@TempDir Path spool)
+      throws IOException {
     var archive = new ByteArrayOutputStream();
-    Server newer = new TestServer().server;
-    propose(newer, new Command.RaiseVersion(StateVersion.latest()));
-    newer.capability(SnapshotOperations.class).save().writeTo(archive);
-    addServer("s2", true, 1);
+    new TestServer().server.capability(SnapshotOperations.class).save().writeTo(archive);
     Server server = startOnOldState();
-    long index = store.snapshot().index();
 
-    assertThatThrownBy(() -> restore(server, archive, spool))
-        .cause()
-        .isInstanceOf(ApiException.class)
-        .hasMessageContaining("server s2 runs an older release");
+    assertRefused(() -> restore(server, archive, spool));
 
-    assertThat(store.snapshot().index()).isEqualTo(index);
-    versions.put("s2", StateVersion.latest());
+    execute(server, new Finalize()).join();
     restore(server, archive, spool);
-    assertThat(store.snapshot().version()).isEqualTo(StateVersion.latest());
+    assertThat(store.keys()).isZero();
   }
 
   private static void restore(Server server, ByteArrayOutputStream archive, Path spool) {
@@ -433,12 +402,13 @@ class StateUpgradeTest {
     versions.put(name, version);
   }
 
-  private void assertRefused(Server server, String why) {
+  private void assertRefused(ThrowingCallable request) {
     long index = store.snapshot().index();
-    assertThatThrownBy(() -> propose(server, NEW))
+    assertThatThrownBy(request)
         .cause()
-        .isInstanceOf(ApiException.class)
-        .hasMessageStartingWith("this cannot be written yet: " + why);
+        .isInstanceOfSatisfying(
+            ApiException.class, it -> assertThat(it.kind()).isEqualTo(ErrorKind.BAD_REQUEST))
+        .hasMessageContaining("consul operator upgrade finalize");
     assertThat(store.snapshot().index()).isEqualTo(index);
     assertThat(store.snapshot().version()).isOne();
   }
@@ -485,7 +455,6 @@ class StateUpgradeTest {
   private final class Reports implements ServerClient {
     @Override
     public CompletableFuture<ServerReport> report(ClusterMember server) {
-      reports++;
       Integer version = versions.get(server.name());
       return version == null
           ? CompletableFuture.failedFuture(new IllegalStateException("no answer"))
