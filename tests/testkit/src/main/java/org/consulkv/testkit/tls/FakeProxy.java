@@ -9,13 +9,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ServerSocketFactory;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 
 /// A forward proxy for HTTP and SOCKS 5. It connects every tunnel to the requested port of this
 /// machine, refuses `CONNECT` to port 1, and answers other requests itself with `true`.
@@ -36,15 +32,7 @@ public final class FakeProxy implements AutoCloseable {
 
   /// A proxy that clients reach with TLS.
   public static FakeProxy withTls(Identity identity) throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    Certificate[] chain = {identity.certificate()};
-    store.setKeyEntry("proxy", identity.keys().getPrivate(), new char[0], chain);
-    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(store, new char[0]);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), null, null);
-    return new FakeProxy(context.getServerSocketFactory());
+    return new FakeProxy(identity.context().getServerSocketFactory());
   }
 
   public String address() {

@@ -4,18 +4,30 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.Signature;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.security.auth.x500.X500Principal;
+import org.consulkv.testkit.machine.Await;
 
 /// A key with a certificate that has exactly the given extensions, also ones that libraries refuse
 /// to write.
@@ -70,6 +82,33 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
   public Identity issueExpired(Identity subject, Extension... extensions) {
     String name = subject.certificate.getSubjectX500Principal().getName().substring("CN=".length());
     return issueUntil(name, subject.keys, "20010101000000Z", extensions);
+  }
+
+  /// Issues a certificate that is valid for this time from now, and for less than a second more.
+  public Identity issueFor(Duration time, String name, Extension... extensions) {
+    String until =
+        DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT)
+            .format(Instant.now().plus(time).plusSeconds(1).atOffset(ZoneOffset.UTC));
+    return issueUntil(name, newKeys(), until, extensions);
+  }
+
+  /// Blocks until the certificate has expired.
+  public void awaitExpiry() {
+    Await.until(() -> Instant.now().isAfter(certificate.getNotAfter().toInstant().plusMillis(1)));
+  }
+
+  /// Returns a new context that presents this certificate.
+  ///
+  /// @param trust none for the authorities of the JDK
+  public SSLContext context(TrustManager... trust) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setKeyEntry("own", keys.getPrivate(), new char[0], new Certificate[] {certificate});
+    var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    managers.init(store, new char[0]);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(managers.getKeyManagers(), trust.length == 0 ? null : trust, null);
+    return context;
   }
 
   private Identity issueUntil(String name, KeyPair subject, String until, Extension... extensions) {

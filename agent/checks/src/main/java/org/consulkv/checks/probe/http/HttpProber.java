@@ -145,15 +145,12 @@ public final class HttpProber implements Prober {
     }
 
     private SslHandler tlsHandler(Channel channel, HttpTarget target) {
-      if (!expected.readsCertificates()) {
-        return network.tls().handler(channel.alloc(), probe.tls(), target.hostPort(), false);
-      }
       SslHandler handler =
-          network.tls().handlerWithFullHandshake(channel.alloc(), probe.tls(), target.hostPort());
+          network.tls().handler(channel.alloc(), probe.tls(), target.hostPort(), false);
       handler
           .handshakeFuture()
           .addListener(handshake -> {
-            if (handshake.isSuccess()) {
+            if (handshake.isSuccess() && expected.readsCertificates()) {
               noteExpiry(handler.engine().getSession().getPeerCertificates());
             }
           });

@@ -3,30 +3,54 @@ package org.consulkv.checks.probe.network;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.checks.probe.ProbeException;
+import org.consulkv.limits.cache.BoundedCache;
 
-/// Resolves host names with the system's resolver, which blocks, on a few threads that end when
-/// they are idle. IP addresses are returned at once. Probes share the look-up of a name, so that
-/// one that hangs occupies only one thread.
+/// Resolves host names with the system's resolver. IP addresses are returned at once.
 ///
-/// Threading: thread-safe; the map is guarded by this object's lock.
+/// A slow lookup must delay only the probes of its own name. The resolver blocks and cannot be
+/// interrupted, so each name has its own thread while it is looked up, and its probes share that
+/// lookup. The thread that was used last is used next, so that the others become idle and end.
+///
+/// Callers choose the names, so the threads have a limit. Beyond it, names wait in a queue, and
+/// their probes use the addresses of the previous lookup meanwhile (serve-stale, RFC 8767). Only a
+/// name without such addresses can then be delayed by others.
+///
+/// Threading: thread-safe; the collections are guarded by this object's lock.
 final class HostResolver implements AutoCloseable {
-  private static final int MAX_THREADS = 32;
+  private static final int MAX_THREADS = 1024;
+  private static final long LAST_ADDRESSES_BYTES = 2 << 20;
 
-  private final ThreadPoolExecutor threads;
+  /// The estimated memory of an address, and of an entry without its name and addresses.
+  private static final int OBJECT_BYTES = 128;
 
   private final NameService names;
   private final boolean remoteOnly;
+
+  /// The lookups that run or wait.
   private final Map<String, CompletableFuture<InetAddress[]>> inProgress = new HashMap<>();
+
+  private final SequencedSet<String> waiting = new LinkedHashSet<>();
+
+  /// Each has one thread, which ends when it is idle.
+  private final Deque<Executor> idle = new ArrayDeque<>();
+
+  private final BoundedCache<String, InetAddress[]> lastAddresses =
+      new BoundedCache<>(() -> LAST_ADDRESSES_BYTES);
 
   /// Looks a name up; may block.
   interface NameService {
@@ -37,8 +61,6 @@ final class HostResolver implements AutoCloseable {
   HostResolver(NameService names, boolean remoteOnly) {
     this.remoteOnly = remoteOnly;
     this.names = names;
-    // The queue contains at most one entry for each name.
-    threads = ThreadPool.of("check-names", MAX_THREADS).endingWhenIdle();
   }
 
   /// @param host empty for this machine
@@ -86,32 +108,51 @@ final class HostResolver implements AutoCloseable {
   }
 
   private synchronized CompletableFuture<InetAddress[]> lookUp(String host) {
-    return inProgress.computeIfAbsent(
-        host,
-        _ -> {
-          var result = new CompletableFuture<InetAddress[]>();
-          threads.execute(() -> run(host, result));
-          return result;
-        });
+    CompletableFuture<InetAddress[]> result = inProgress.get(host);
+    if (result == null) {
+      result = new CompletableFuture<>();
+      inProgress.put(host, result);
+      waiting.add(host);
+      startNext();
+    }
+    InetAddress[] stale = waiting.contains(host) ? lastAddresses.get(host) : null;
+    return stale == null ? result : CompletableFuture.completedFuture(stale);
   }
 
-  private void run(String host, CompletableFuture<InetAddress[]> result) {
-    try {
-      InetAddress[] addresses = names.addressesOf(host);
-      end(host);
-      result.complete(addresses);
-    } catch (UnknownHostException | RuntimeException e) {
-      end(host);
-      result.completeExceptionally(e);
+  private void startNext() {
+    int running = inProgress.size() - waiting.size();
+    if (!waiting.isEmpty() && running < MAX_THREADS) {
+      String host = waiting.removeFirst();
+      CompletableFuture<InetAddress[]> result = Objects.requireNonNull(inProgress.get(host));
+      Executor thread =
+          idle.isEmpty() ? ThreadPool.of("check-names", 1).endingWhenIdle() : idle.pop();
+      thread.execute(() -> run(host, result, thread));
     }
   }
 
-  private synchronized void end(String host) {
-    inProgress.remove(host);
+  private void run(String host, CompletableFuture<InetAddress[]> result, Executor thread) {
+    try {
+      InetAddress[] addresses = names.addressesOf(host);
+      lastAddresses.put(host, addresses, host.length() + OBJECT_BYTES * (1L + addresses.length));
+      result.complete(addresses);
+    } catch (UnknownHostException | RuntimeException e) {
+      lastAddresses.remove(host);
+      result.completeExceptionally(e);
+    } finally {
+      end(host, thread);
+    }
   }
 
+  private synchronized void end(String host, Executor thread) {
+    inProgress.remove(host);
+    idle.push(thread);
+    startNext();
+  }
+
+  /// Drops the lookups that wait. The threads end by themselves.
   @Override
-  public void close() {
-    threads.shutdownNow();
+  public synchronized void close() {
+    waiting.forEach(inProgress::remove);
+    waiting.clear();
   }
 }

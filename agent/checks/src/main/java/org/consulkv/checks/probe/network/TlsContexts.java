@@ -18,10 +18,14 @@ import org.consulkv.base.text.HostPort;
 import org.consulkv.base.tls.HostNames;
 import org.consulkv.checks.definition.Probe;
 
-/// TLS settings of probes, created when they are first used.
+/// TLS settings of probes, created when they are first used. A probe must see what a new caller
+/// would, so none resumes a session: that would skip the certificates of both sides.
 ///
 /// Threading: thread-safe.
 public final class TlsContexts {
+  /// The JDK resumes only sessions whose port it knows.
+  private static final int UNKNOWN_PORT = -1;
+
   private record Kind(boolean skipVerify, boolean http2, CheckTls shared) {}
 
   private final Map<Kind, SslContext> contexts = new ConcurrentHashMap<>();
@@ -40,23 +44,11 @@ public final class TlsContexts {
   /// @param http2 whether to offer HTTP/2
   public SslHandler handler(
       ByteBufAllocator allocator, Probe.Tls tls, HostPort target, boolean http2) {
-    return handler(allocator, tls, target.host(), target.port(), http2);
-  }
-
-  /// Creates a handler that resumes no session, because a resumed session has the certificates of
-  /// an earlier connection. The JDK caches only sessions whose port it knows.
-  public SslHandler handlerWithFullHandshake(
-      ByteBufAllocator allocator, Probe.Tls tls, HostPort target) {
-    return handler(allocator, tls, target.host(), -1, false);
-  }
-
-  private SslHandler handler(
-      ByteBufAllocator allocator, Probe.Tls tls, String host, int port, boolean http2) {
     Kind kind = new Kind(tls.skipVerify(), http2, shared.get());
     contexts.keySet().removeIf(cached -> !cached.shared().equals(kind.shared()));
     SslContext context = contexts.computeIfAbsent(kind, this::create);
-    String name = tls.serverName().isEmpty() ? host : tls.serverName();
-    SslHandler handler = context.newHandler(allocator, name, port);
+    String name = tls.serverName().isEmpty() ? target.host() : tls.serverName();
+    SslHandler handler = context.newHandler(allocator, name, UNKNOWN_PORT);
     SSLParameters parameters = handler.engine().getSSLParameters();
     parameters.setServerNames(HostNames.indication(name));
     handler.engine().setSSLParameters(parameters);
@@ -67,6 +59,7 @@ public final class TlsContexts {
   private SslContext create(Kind kind) {
     try {
       SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+      builder.sessionCacheSize(1); // the JDK stores them nevertheless; 0 means no limit
       CheckTls shared = kind.shared();
       if (shared.keys() != null) {
         builder.keyManager(shared.keys());

@@ -1,7 +1,6 @@
 package org.consulkv.checks.probe.network;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
@@ -74,7 +73,6 @@ public final class UdpProber implements Prober {
     return CheckResult.passing("UDP connect " + target + ": Success");
   }
 
-  @ChannelHandler.Sharable // a name may have several addresses
   private final class Attempt extends ChannelInboundHandlerAdapter {
     private static final byte[] PAYLOAD = {'\n'};
 

@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.checks.definition.HttpTarget;
 import org.consulkv.testkit.machine.Await;
@@ -78,6 +80,47 @@ class HostResolverTest {
       Await.until(resolve(resolver, "fast")::isDone);
       slow.complete(addresses);
       assertThat(waiting).allMatch(result -> result.join().equals(List.of(addresses)));
+    }
+  }
+
+  @Test
+  void resolvesANewNameWhileHundredsOfOthersHang() {
+    InetAddress[] addresses = {InetAddress.getLoopbackAddress()};
+    var slow = new CompletableFuture<InetAddress[]>();
+    try (var resolver =
+        new HostResolver(host -> host.equals("fast") ? addresses : slow.join(), false)) {
+      var waiting = IntStream.range(0, 300).mapToObj(i -> resolve(resolver, "slow" + i)).toList();
+      Await.until(resolve(resolver, "fast")::isDone);
+      assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    } finally {
+      slow.complete(addresses);
+    }
+  }
+
+  @Test
+  void usesTheLastAddressesOfANameOnlyWhileAllThreadsHang() {
+    InetAddress first = InetAddress.ofLiteral("10.0.0.1");
+    InetAddress moved = InetAddress.ofLiteral("10.0.0.2");
+    var current = new AtomicReference<>(first);
+    var slow = new CompletableFuture<InetAddress[]>();
+    try (var resolver =
+        new HostResolver(
+            host -> host.startsWith("slow") ? slow.join() : new InetAddress[] {current.get()},
+            false)) {
+      assertThat(resolve(resolver, "known").join()).containsExactly(first);
+      current.set(moved);
+      var waiting = IntStream.range(0, 1100).mapToObj(i -> resolve(resolver, "slow" + i)).toList();
+
+      assertThat(resolve(resolver, "known")).isCompletedWithValue(List.of(first));
+      var unknown = resolve(resolver, "unknown");
+      assertThat(unknown).isNotDone();
+
+      slow.complete(new InetAddress[] {first});
+      assertThat(unknown.join()).containsExactly(moved);
+      assertThat(waiting).allMatch(result -> result.join().equals(List.of(first)));
+      Await.until(() -> resolve(resolver, "known").join().equals(List.of(moved)));
+    } finally {
+      slow.complete(new InetAddress[] {first});
     }
   }
 
