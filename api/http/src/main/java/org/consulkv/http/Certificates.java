@@ -20,6 +20,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
+import org.consulkv.http.listener.ListenerTls;
 import org.consulkv.routing.tls.AgentTrustManager;
 import org.consulkv.routing.tls.TlsFiles;
 
@@ -29,7 +30,7 @@ final class Certificates {
 
   /// @param automatic presents the certificate of `auto_encrypt`
   /// @throws AgentException if a certificate or key cannot be read or used
-  static SslContext of(AgentConfig config, Optional<KeyManager> automatic) {
+  static ListenerTls of(AgentConfig config, Optional<KeyManager> automatic) {
     return automatic.isPresent() && config.rpcTls().autoEncrypt().forHttps()
         ? build(
             SslContextBuilder.forServer(automatic.get())
@@ -41,7 +42,7 @@ final class Certificates {
   /// Without a certificate, every handshake fails; the listener never falls back to plain HTTP.
   ///
   /// @throws AgentException if a certificate or key cannot be read or used
-  static SslContext of(TlsConfig config) {
+  static ListenerTls of(TlsConfig config) {
     KeyManagerFactory keys =
         config.hasCertificate()
             ? TlsFiles.keys(config.certFile(), config.keyFile())
@@ -64,7 +65,7 @@ final class Certificates {
     return usual && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
 
-  private static SslContext build(SslContextBuilder builder, TlsConfig config) {
+  private static ListenerTls build(SslContextBuilder builder, TlsConfig config) {
     builder.protocols(config.protocols());
     builder.applicationProtocolConfig(
         new ApplicationProtocolConfig(
@@ -76,12 +77,18 @@ final class Certificates {
     if (!config.enabledSuites().isEmpty()) {
       builder.ciphers(config.enabledSuites());
     }
-    if (config.verifyIncoming()) {
-      var configured =
-          (X509ExtendedTrustManager)
-              TlsFiles.trust(config.caFile(), config.caPath()).getTrustManagers()[0];
-      builder.trustManager(new AgentTrustManager(configured)).clientAuth(ClientAuth.REQUIRE);
+    if (!config.verifyIncoming()) {
+      return new ListenerTls(() -> context(builder, config), null);
     }
+    var configured =
+        (X509ExtendedTrustManager)
+            TlsFiles.trust(config.caFile(), config.caPath()).getTrustManagers()[0];
+    var clients = new AgentTrustManager(configured);
+    builder.trustManager(clients).clientAuth(ClientAuth.REQUIRE);
+    return new ListenerTls(() -> context(builder, config), clients);
+  }
+
+  private static SslContext context(SslContextBuilder builder, TlsConfig config) {
     try {
       SslContext context = builder.build();
       if (context instanceof JdkSslContext jdk) {

@@ -2,7 +2,6 @@ package org.consulkv.http;
 
 import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -54,6 +53,7 @@ import org.consulkv.http.keyvalue.txn.TxnRoutes;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
+import org.consulkv.http.listener.ListenerTls;
 import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.Api;
@@ -140,7 +140,7 @@ public final class HttpServer implements AutoCloseable {
             agent.eventLoops(),
             MemoryBudget.INPUT,
             MemoryPlan.PROCESS.openRequests());
-    SslContext tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
+    ListenerTls tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
     try (var rollback = new StartRollback()) {
       AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
       rollback.add(audit::close);
@@ -183,7 +183,7 @@ public final class HttpServer implements AutoCloseable {
   /// @return applies the certificates and the limit of connections per client to new connections
   /// @throws org.consulkv.environment.AgentException if the certificates cannot be used
   public Runnable prepare(AgentConfig config) {
-    Optional<SslContext> certificates =
+    Optional<ListenerTls> certificates =
         config.addresses().https().isEmpty()
             ? Optional.empty()
             : Optional.of(Certificates.of(config, autoCertificate));

@@ -16,7 +16,7 @@ class CertificatesTest {
   @Test
   void failsEveryHandshakeWithoutACertificate() throws Exception {
     SSLEngine server =
-        Certificates.of(TlsConfig.DEFAULT).newEngine(UnpooledByteBufAllocator.DEFAULT);
+        Certificates.of(TlsConfig.DEFAULT).newHandler(UnpooledByteBufAllocator.DEFAULT).engine();
     ByteBuffer hello = clientHello();
     assertThatThrownBy(() -> accept(server, hello)).isInstanceOf(SSLHandshakeException.class);
   }

@@ -27,6 +27,7 @@ public final class HandshakeFailures {
 
   static final int MAX_WARNINGS = 20;
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final String FAILED = "TLS handshake failed";
   private static final int MAX_REASON_CHARS = 400;
   private static final Logger LOG = LoggerFactory.getLogger("agent.tls");
 
@@ -45,15 +46,20 @@ public final class HandshakeFailures {
   public void log(@Nullable SocketAddress peer, Throwable cause) {
     // Port checks of load balancers connect and close.
     boolean portCheck = cause instanceof ClosedChannelException && !connection.equals("rpc-out");
-    log(peer, reason(cause), !portCheck);
+    log(FAILED, peer, reason(cause), !portCheck);
   }
 
   /// Logs that a handshake did not take place.
   public void log(@Nullable SocketAddress peer, String reason) {
-    log(peer, reason, true);
+    log(FAILED, peer, reason, true);
   }
 
-  private void log(@Nullable SocketAddress peer, String reason, boolean notable) {
+  /// Logs that a [CertificateGuard] closes a connection.
+  void logDistrust(@Nullable SocketAddress peer, CertificateException cause) {
+    log("closing TLS connection: the certificate is no longer trusted", peer, reason(cause), true);
+  }
+
+  private void log(String message, @Nullable SocketAddress peer, String reason, boolean notable) {
     Object address =
         peer instanceof InetSocketAddress inet
             ? AddressFormat.hostPort(inet.getHostString(), inet.getPort())
@@ -62,7 +68,7 @@ public final class HandshakeFailures {
         .addKeyValue("connection", connection)
         .addKeyValue("address", address)
         .addKeyValue("error", reason)
-        .log("TLS handshake failed");
+        .log(message);
   }
 
   /// Counts a message about a refused connection, and returns the level at which to log it.

@@ -1,5 +1,6 @@
 package org.consulkv.rpc;
 
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,7 +34,7 @@ public record RpcTls(
     @Nullable ServerName serverName,
     CallerPolicy callers) {
 
-  /// Determines the role of a caller from its certificate.
+  /// Determines the role of a caller from its certificate, and verifies servers again.
   public interface CallerPolicy {
     /// Every caller that completes the handshake is a server.
     CallerPolicy ALL_SERVERS = _ -> CallerRole.SERVER;
@@ -45,6 +46,9 @@ public record RpcTls(
     default String nodeOf(List<X509Certificate> chain) {
       return "";
     }
+
+    /// Verifies the chain of a server as a full handshake would now, except for its name.
+    default void verifyServer(List<X509Certificate> chain) throws CertificateException {}
 
     /// Whether a handshake without a certificate succeeds.
     default boolean admitsAnonymous() {

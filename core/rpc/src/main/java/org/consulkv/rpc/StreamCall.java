@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.cert.CertificateException;
 import javax.net.ssl.SSLSocket;
 import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
@@ -96,6 +97,11 @@ final class StreamCall extends InputStream {
         (SSLSocket) tls.context().getSocketFactory().createSocket(plain, name, to.getPort(), true);
     socket.setSSLParameters(tls.outgoing(socket.getSSLParameters()));
     socket.startHandshake();
+    try { // the handshake may have resumed a session
+      tls.callers().verifyServer(RpcTls.chainOf(socket.getSession()));
+    } catch (CertificateException e) {
+      throw new IOException(e.getMessage(), e);
+    }
     return socket;
   }
 

@@ -83,6 +83,12 @@ final class CallerVerifier extends X509ExtendedTrustManager implements RpcTls.Ca
     }
   }
 
+  @Override
+  public void verifyServer(List<X509Certificate> chain) throws CertificateException {
+    configured.checkServerTrusted(
+        chain.toArray(X509Certificate[]::new), chain.getFirst().getPublicKey().getAlgorithm());
+  }
+
   /// Only the built-in authorities certify the name of a node. Operators often give all client
   /// agents one certificate, so the names in those of the configured authorities mean nothing.
   @Override

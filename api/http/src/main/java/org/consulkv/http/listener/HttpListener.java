@@ -14,7 +14,6 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +37,7 @@ import org.consulkv.config.api.HttpConfig;
 import org.consulkv.limits.connections.ConnectionsByAddress;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.rpc.CertificateGuard;
 import org.consulkv.rpc.HandshakeFailures;
 import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ public final class HttpListener implements AutoCloseable {
   /// Completes when the last connection closes; replaced for each wait.
   private volatile CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  private volatile @Nullable SslContext tls;
+  private volatile @Nullable ListenerTls tls;
   private volatile boolean stopping;
 
   private HttpListener(
@@ -111,7 +112,7 @@ public final class HttpListener implements AutoCloseable {
   /// @param tls the certificates; if null, connections to `tlsAddresses` are closed
   /// @throws IOException if an address cannot be bound; then none is
   public static HttpListener start(
-      ListenerConfig config, RequestHandlers application, @Nullable SslContext tls)
+      ListenerConfig config, RequestHandlers application, @Nullable ListenerTls tls)
       throws IOException {
     return start(config, application, SocketTransport.best(), tls);
   }
@@ -120,7 +121,7 @@ public final class HttpListener implements AutoCloseable {
       ListenerConfig config,
       RequestHandlers application,
       SocketTransport transport,
-      @Nullable SslContext tls)
+      @Nullable ListenerTls tls)
       throws IOException {
     HttpListener listener = new HttpListener(config, application, transport);
     listener.tls = tls;
@@ -143,8 +144,8 @@ public final class HttpListener implements AutoCloseable {
     return bound.stream().map(Channel::localAddress).toList();
   }
 
-  /// Sets the certificates for new connections.
-  public void certificates(SslContext fresh) {
+  /// Sets the certificates for new connections, and closes those of clients that they do not trust.
+  public void certificates(ListenerTls fresh) {
     tls = fresh;
   }
 
@@ -226,7 +227,7 @@ public final class HttpListener implements AutoCloseable {
               .setHeadersFactory(new ContentLengthLimit.Http1())
               .setMaxChunkSize(64 * 1024);
       if (secure) {
-        SslContext context = tls;
+        ListenerTls context = tls;
         if (context == null) { // never plain HTTP where TLS is expected
           ChannelWrites.close(channel);
           return;
@@ -242,6 +243,9 @@ public final class HttpListener implements AutoCloseable {
               }
             });
         channel.pipeline().addLast(new PlainHttpDetector(), handler);
+        if (context.verifiesClients()) {
+          channel.pipeline().addLast(newGuard());
+        }
       }
       HttpConnection connection =
           new HttpConnection(HttpListener.this, application, channel, decoder);
@@ -249,6 +253,14 @@ public final class HttpListener implements AutoCloseable {
       connectionCount.incrementAndGet();
       channel.pipeline().addLast(connection.decoder(), connection);
     }
+  }
+
+  private CertificateGuard<ListenerTls> newGuard() {
+    return new CertificateGuard<>(
+        () -> Objects.requireNonNull(tls),
+        ListenerTls::verify,
+        HandshakeFailures.HTTPS,
+        ChannelWrites::close);
   }
 
   /// Adds the handlers of HTTP/2 to a connection.
