@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -91,6 +92,47 @@ class VirtualNodeCallsTest {
           .containsPattern("Permission denied|agentless instances");
       assertThat(virtualNode()).isEqualTo(before);
     }
+  }
+
+  @Test
+  void aSessionBelongsToTheServiceThatHasCreatedIt() {
+    String policy =
+        """
+        service "%s" { policy = "write" }
+        session "_agentless" { policy = "write" }
+        key_prefix "locks/" { policy = "write" }
+        """;
+    String web = secured.token(policy.formatted("web")).secret();
+    String other = secured.token(policy.formatted("other")).secret();
+    String created =
+        secured.agent.put(
+            "/v1/session/create?token=" + web, "{\"Node\":\"_agentless\",\"TTL\":\"1h\"}");
+    String id = created.replaceAll("(?s).*\"([0-9a-f-]{36})\".*", "$1");
+    assertThat(secured.agent.put("/v1/kv/locks/a?acquire=" + id + "&token=" + web, ""))
+        .contains("true");
+
+    for (String path : List.of("session/destroy/@?", "session/renew/@?", "kv/locks/a?release=@&")) {
+      assertThat(secured.agent.put("/v1/" + path.replace("@", id) + "token=" + other, ""))
+          .startsWith("403")
+          .contains("belongs to another service");
+    }
+    Map.of(
+            "Session.Apply", "'Op':'destroy','Session':{'ID':'@'}",
+            "Session.Renew", "'SessionID':'@'",
+            "KVS.Apply", "'Op':'unlock','DirEnt':{'Key':'bG9ja3MvYQ==','Session':'@'}",
+            "Txn.Apply",
+                "'Ops':[{'KV':{'Verb':'unlock','DirEnt':{'Key':'bG9ja3MvYQ==','Session':'@'}}}]",
+            "PreparedQuery.Apply",
+                "'Op':'create','Query':{'Session':'@','Service':{'Service':'db'}}")
+        .forEach((method, fields) ->
+            assertThat(call(method, other, fields.replace("@", id)).toString())
+                .as(method)
+                .contains("belongs to another service"));
+    assertThat(secured.agent.get("/v1/kv/locks/a?token=root")).contains(id);
+
+    String rotated = secured.token(policy.formatted("web")).secret();
+    assertThat(secured.agent.put("/v1/session/destroy/" + id + "?token=" + rotated, ""))
+        .startsWith("200");
   }
 
   @Test

@@ -110,6 +110,15 @@ class StoredJsonTest {
           // Documents without components.
           ConfigTable.TABLE);
 
+  /// The owner of a session describes a token, which readers of the session may not see.
+  private static final String[] OWNER = {
+    "owner.accessor",
+    "owner.rulesDigest",
+    "owner.scopes.kind",
+    "owner.scopes.name",
+    "owner.scopes.prefix"
+  };
+
   /// @param hidden the components that the JSON lacks
   record Shown<R>(Table<R> table, Class<R> type, Conversion<R, byte[]> json, List<String> hidden) {
     @Override
@@ -135,7 +144,7 @@ class StoredJsonTest {
             CoordinateTable.TABLE, NodeCoordinate.class, CoordinateJson.NODE::bytes, "modifyIndex"),
         shown(
             KvTable.TABLE, KvEntry.class, it -> Json.bytes(false, json -> KvJson.entry(json, it))),
-        shown(SessionTable.TABLE, Session.class, SessionJson.SESSION::bytes),
+        shown(SessionTable.TABLE, Session.class, SessionJson.SESSION::bytes, OWNER),
         shown(QueryTable.TABLE, PreparedQuery.class, QueryJson.QUERY::bytes),
         shown(AutopilotTable.TABLE, AutopilotConfig.class, AutopilotJson.CONFIG::bytes),
         shown(AclTables.TOKENS, Token.class, it -> AclJson.TOKEN.without("Hash").bytes(view(it))),
@@ -183,7 +192,11 @@ class StoredJsonTest {
     assertRead(Check.class, CatalogJson.CHECK, "createIndex");
     assertRead(CheckDefinition.class, CheckJson.DEFINITION);
     assertRead(Coordinate.class, CoordinateJson.COORDINATE);
-    assertRead(Session.class, SessionJson.SESSION, "createIndex", "modifyIndex");
+    assertRead(
+        Session.class,
+        SessionJson.SESSION,
+        Stream.concat(Stream.of(OWNER), Stream.of("createIndex", "modifyIndex"))
+            .toArray(String[]::new));
     assertRead(PreparedQuery.class, QueryJson.QUERY, "createIndex", "modifyIndex");
     assertRead(AutopilotConfig.class, AutopilotJson.CONFIG, "createIndex", "modifyIndex");
     assertRead(Policy.class, AclJson.POLICY, "createIndex", "modifyIndex");

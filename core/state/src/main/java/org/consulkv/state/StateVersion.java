@@ -39,6 +39,12 @@ public final class StateVersion {
   /// A secondary datacenter uses replicated data only after a complete round. Since 2.1.0.
   public static final int REPLICATION_MARKERS = 3;
 
+  /// A session of the virtual node stores its owner. Since 2.2.0.
+  public static final int SESSION_OWNERS = 4;
+
+  /// The virtual node can be removed while it is empty, and a session creates it. Since 2.2.0.
+  public static final int REMOVABLE_VIRTUAL_NODE = 4;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 3;

@@ -99,6 +99,7 @@ class ConsulRulesTest {
                 List.of("missing"),
                 null,
                 List.of(),
+                null,
                 0,
                 0)));
   }

@@ -118,6 +118,7 @@ public final class TestStore {
                 List.of(),
                 List.of(checks),
                 List.of(),
+                null,
                 0,
                 0)));
   }

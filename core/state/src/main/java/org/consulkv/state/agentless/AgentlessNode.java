@@ -27,7 +27,7 @@ public record AgentlessNode(long probeBytes, long index) {
   public static final Table<AgentlessNode> TABLE =
       Table.of(35, AgentlessCodec.AGENTLESS_NODE, AgentlessNode::index, ID);
 
-  /// Empty before the first agentless registration or session.
+  /// Empty before the first agentless registration or session, and after the node was removed.
   public static Optional<AgentlessNode> of(StateView view) {
     return view.first(ID, NAME, WatchSet.NONE);
   }

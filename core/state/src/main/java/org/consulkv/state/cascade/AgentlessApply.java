@@ -3,8 +3,11 @@ package org.consulkv.state.cascade;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.Index;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCheck.Definition;
@@ -20,6 +23,7 @@ import org.consulkv.state.catalog.InstanceHolder;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.SessionTable;
 
 /// Applies the commands for agentless instances. None of them visits other instances of the virtual
 /// node.
@@ -76,7 +80,7 @@ public final class AgentlessApply {
     return AgentlessOutcome.DONE;
   }
 
-  private static void createNode(Transaction txn, String datacenter) throws CatalogConflict {
+  static void createNode(Transaction txn, String datacenter) throws CatalogConflict {
     if (AgentlessNode.of(txn).isPresent()) {
       return;
     }
@@ -88,6 +92,29 @@ public final class AgentlessApply {
     }
     NodeApply.put(txn, AgentlessNode.row(datacenter));
     txn.put(AgentlessNode.TABLE, new AgentlessNode(0, txn.index()));
+  }
+
+  /// Prepares the removal of the virtual node from the catalog.
+  ///
+  /// @throws CatalogConflict if that would remove an instance or a session with it
+  static void releaseNode(Transaction txn) throws CatalogConflict {
+    Bytes ofNode = Index.nameKey(AgentlessNode.NAME);
+    if (txn.prefix(CatalogTables.SERVICE_ID, ofNode, WatchSet.NONE).next() != null
+        || txn.all(SessionTable.NODE, AgentlessNode.NAME, WatchSet.NONE).next() != null) {
+      throw new CatalogConflict(
+          "the node "
+              + AgentlessNode.NAME
+              + " cannot be removed while it holds agentless instances or sessions; deregister the"
+              + " instances by their ServiceID");
+    }
+    if (txn.version() < StateVersion.REMOVABLE_VIRTUAL_NODE) {
+      throw new CatalogConflict(
+          "the node "
+              + AgentlessNode.NAME
+              + " cannot be removed before the upgrade is finalized; run \"consul operator upgrade"
+              + " finalize\"");
+    }
+    txn.remove(AgentlessNode.TABLE, AgentlessNode.of(txn).orElseThrow());
   }
 
   /// @param dropsChecks whether to remove the checks that the command does not define

@@ -19,8 +19,9 @@ import org.consulkv.state.catalog.Service;
 /// Applies catalog commands, and the operations on the catalog within transactions.
 ///
 /// Every change that clients and agents can make passes this class, so it protects the [virtual
-/// node][AgentlessNode]. They can remove its instances and checks, and put an instance in
-/// maintenance mode. Anything else would affect all instances, or add a check that nobody runs.
+/// node][AgentlessNode]. They can remove its instances and checks, put an instance in maintenance
+/// mode, and remove the node once it is empty. Anything else would affect all instances, or add a
+/// check that nobody runs.
 public final class CatalogApply {
   /// The maximum number of bytes that the checks of one command may copy from their services.
   public static final long MAX_COPIED_BYTES = 16L << 20;
@@ -137,11 +138,7 @@ public final class CatalogApply {
 
   public static void removeNode(Transaction txn, String name) throws CatalogConflict {
     if (AgentlessNode.is(txn, name)) {
-      throw new CatalogConflict(
-          "the node "
-              + AgentlessNode.NAME
-              + " holds all agentless instances and cannot be removed;"
-              + " deregister them by their ServiceID");
+      AgentlessApply.releaseNode(txn);
     }
     txn.first(CatalogTables.NODE_NAME, name).ifPresent(node -> NodeApply.remove(txn, node));
   }

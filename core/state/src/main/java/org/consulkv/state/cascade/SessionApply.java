@@ -51,7 +51,7 @@ public final class SessionApply {
 
   public static Outcome apply(Transaction txn, SessionCommand command) {
     return switch (command) {
-      case Create create -> create(txn, create.session());
+      case Create create -> create(txn, create);
       case Destroy destroy -> {
         Cause cause = destroy.hasExpired() ? Cause.EXPIRED : Cause.DESTROYED;
         txn.first(SessionTable.ID, destroy.id())
@@ -107,7 +107,15 @@ public final class SessionApply {
     }
   }
 
-  private static Outcome create(Transaction txn, Session session) {
+  private static Outcome create(Transaction txn, Create command) {
+    Session session = command.session();
+    if (!command.datacenter().isEmpty() && session.dependencies().isEmpty()) {
+      try {
+        AgentlessApply.createNode(txn, command.datacenter());
+      } catch (CatalogConflict conflict) {
+        return new Outcome.Failed(conflict.reason());
+      }
+    }
     if (txn.first(CatalogTables.NODE_NAME, session.node()).isEmpty()) {
       return new Outcome.Failed("Missing node registration");
     }

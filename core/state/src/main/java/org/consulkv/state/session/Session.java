@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///   on
 /// @param nodeChecks ids of the node's checks that it depends on; null is reported as `null`
 /// @param serviceChecks ids of service checks that it depends on; null is reported as `null`
+/// @param owner null except on the virtual node, and there without ACLs or before state version 4
 public record Session(
     SessionId id,
     String name,
@@ -25,6 +26,7 @@ public record Session(
     List<String> checks,
     @Nullable List<String> nodeChecks,
     @Nullable List<String> serviceChecks,
+    @Nullable SessionOwner owner,
     long createIndex,
     long modifyIndex) {
 
@@ -62,6 +64,17 @@ public record Session(
   /// The same session with this index as CreateIndex and ModifyIndex.
   public Session createdAt(long index) {
     return new Session(
-        id, name, node, lockDelay, behavior, ttl, checks, nodeChecks, serviceChecks, index, index);
+        id,
+        name,
+        node,
+        lockDelay,
+        behavior,
+        ttl,
+        checks,
+        nodeChecks,
+        serviceChecks,
+        owner,
+        index,
+        index);
   }
 }

@@ -1,13 +1,27 @@
 package org.consulkv.state.session;
 
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 
 /// A change to the sessions.
 public sealed interface SessionCommand extends Command {
 
   /// Creates a session. Its node and checks must exist, and no check may be critical. Its indexes
   /// are set when the command is applied.
-  record Create(Session session) implements SessionCommand {}
+  ///
+  /// @param datacenter for the virtual node, which is then created if necessary; otherwise empty
+  record Create(Session session, String datacenter) implements SessionCommand {
+    public Create(Session session) {
+      this(session, "");
+    }
+
+    @Override
+    public int requiredVersion() {
+      return Math.max(
+          session.owner() == null ? StateVersion.FIRST : StateVersion.SESSION_OWNERS,
+          datacenter.isEmpty() ? StateVersion.FIRST : StateVersion.REMOVABLE_VIRTUAL_NODE);
+    }
+  }
 
   /// Removes a session, and releases or deletes the keys that it locked. Succeeds if the session
   /// does not exist.

@@ -64,6 +64,7 @@ class SessionCheckTest {
                 List.of(),
                 List.of(checks),
                 List.of(),
+                null,
                 0,
                 0)));
   }

@@ -149,6 +149,7 @@ public final class CommandGen {
         gen.list(2, () -> text(gen)),
         gen.list(2, () -> text(gen)),
         gen.list(2, () -> text(gen)),
+        null,
         gen.below(9),
         gen.below(9));
   }

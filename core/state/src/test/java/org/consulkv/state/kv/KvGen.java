@@ -94,6 +94,7 @@ public final class KvGen {
         List.of(),
         List.of(),
         List.of(),
+        null,
         0,
         0);
   }

@@ -91,7 +91,8 @@ class ConsulRecordsTest {
             in -> CatalogRecords.coordinate(in, 0),
             "modifyIndex"),
         new Format<>(KvTable.TABLE, KvEntry.class, StoreRecords::write, StoreRecords::key),
-        new Format<>(SessionTable.TABLE, Session.class, StoreRecords::write, StoreRecords::session),
+        new Format<>(
+            SessionTable.TABLE, Session.class, StoreRecords::write, StoreRecords::session, "owner"),
         new Format<>(
             QueryTable.TABLE,
             PreparedQuery.class,

@@ -22,6 +22,7 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.view.ResultSubject;
 import org.consulkv.server.engine.view.View;
+import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -71,7 +72,12 @@ public final class QueryOperations {
 
     @Override
     public Permission permission(Context context) {
-      return to(Access.WRITE, query);
+      return to(Access.WRITE, query).and(SessionPermissions.toUse(context, query.session()));
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return SessionPermissions.needsCurrentState(context, query.session());
     }
 
     @Override
@@ -98,7 +104,12 @@ public final class QueryOperations {
 
     @Override
     public Permission permission(Context context) {
-      return to(Access.WRITE, query);
+      return to(Access.WRITE, query).and(SessionPermissions.toUse(context, query.session()));
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return SessionPermissions.needsCurrentState(context, query.session());
     }
 
     @Override

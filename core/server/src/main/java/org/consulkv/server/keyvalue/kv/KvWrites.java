@@ -14,6 +14,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryCommand;
@@ -121,7 +122,22 @@ public final class KvWrites {
     @Override
     public Permission permission(Context context) {
       Permission key = KvPermissions.write(key(), false);
-      return binding == null ? key : key.and(toBind(context, binding));
+      Permission locked =
+          session().isEmpty() ? key : key.and(SessionPermissions.toUse(context, session()));
+      return binding == null ? locked : locked.and(toBind(context, binding));
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return !session().isEmpty() && SessionPermissions.needsCurrentState(context, session());
+    }
+
+    private String session() {
+      return switch (write) {
+        case KvCommand.Lock lock -> lock.session();
+        case KvCommand.Unlock unlock -> unlock.session();
+        default -> "";
+      };
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.consulkv.server.keyvalue.session;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
@@ -17,14 +16,13 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOutcome;
 import org.consulkv.state.session.SessionQueries;
 
-/// The operations on sessions. Their permission is the one for the session's node. Ids are as the
-/// client wrote them.
+/// The operations on sessions. They need the permission for the session's node, and
+/// [SessionPermissions] adds the owner. Ids are as the client wrote them.
 public final class SessionOperations {
   private SessionOperations() {}
 
@@ -57,7 +55,7 @@ public final class SessionOperations {
       NewSession placed = choice.place(session, context.snapshot());
       return context
           .capability(Sessions.class)
-          .create(placed, context.caller().id(), context.proposer())
+          .create(placed, context.caller(), context.proposer())
           .thenApply(id -> {
             audit.concerns(() -> List.of("node:" + placed.node(), "session:" + id.text()));
             return id;
@@ -76,24 +74,25 @@ public final class SessionOperations {
     /// Others wait for its locks. The limit of its token has already counted its creation.
     @Override
     public boolean isEssential(Context context) {
-      return SessionId.parse(id).isPresent() && find(context, id).isPresent();
+      return SessionId.parse(id).isPresent() && SessionPermissions.find(context, id).isPresent();
     }
 
     @Override
     public Permission permission(Context context) {
-      return toWrite(context, id);
+      return SessionPermissions.toWrite(context, id);
     }
 
     /// A new leader may not have applied the session yet, and would ask for no permission.
     @Override
     public boolean needsCurrentState(Context context) {
-      return find(context, id).isEmpty();
+      return SessionPermissions.find(context, id).isEmpty()
+          || SessionPermissions.needsCurrentState(context, id);
     }
 
     @Override
     public CompletableFuture<Void> run(Context context) {
       // A missing session needs no permission, so its end must not be written to the log.
-      return SessionId.parse(id).isPresent() && find(context, id).isEmpty()
+      return SessionId.parse(id).isPresent() && SessionPermissions.find(context, id).isEmpty()
           ? CompletableFuture.completedFuture(null)
           : context
               .capability(Sessions.class)
@@ -120,7 +119,7 @@ public final class SessionOperations {
 
     @Override
     public Permission permission(Context context) {
-      return toWrite(context, id);
+      return SessionPermissions.toWrite(context, id);
     }
 
     @Override
@@ -137,19 +136,6 @@ public final class SessionOperations {
               .orElseThrow(() ->
                   new ApiException(ErrorKind.NOT_FOUND, "Session id '" + id + "' not found")));
     }
-  }
-
-  /// A session never moves to another node, and its id is never used again.
-  private static Permission toWrite(Context context, String id) {
-    return find(context, id)
-        .map(session ->
-            Permission.of(Resource.SESSION, Access.WRITE, session.node()).concealingName())
-        .orElse(Permission.NONE);
-  }
-
-  private static Optional<Session> find(Context context, String id) {
-    return SessionId.parse(id)
-        .flatMap(known -> SessionQueries.info(context.snapshot(), WatchSet.NONE, known).value());
   }
 
   public interface SessionList extends Read<List<Session>> {

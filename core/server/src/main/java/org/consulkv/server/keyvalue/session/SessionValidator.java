@@ -7,6 +7,8 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionOwner;
+import org.jspecify.annotations.Nullable;
 
 /// Validates new sessions, with Consul's error messages.
 final class SessionValidator {
@@ -15,7 +17,8 @@ final class SessionValidator {
   private SessionValidator() {}
 
   /// @throws ApiException if the request is invalid
-  static Session check(NewSession request, SessionId id, Duration minTtl) {
+  static Session check(
+      NewSession request, SessionId id, @Nullable SessionOwner owner, Duration minTtl) {
     if (request.node().isEmpty()) {
       throw refused("Must provide Node");
     }
@@ -30,6 +33,7 @@ final class SessionValidator {
         request.checks(),
         request.nodeChecks(),
         request.serviceChecks(),
+        owner,
         0,
         0);
   }

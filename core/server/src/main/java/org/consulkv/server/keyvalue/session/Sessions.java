@@ -2,8 +2,10 @@ package org.consulkv.server.keyvalue.session;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RandomSource;
@@ -13,16 +15,19 @@ import org.consulkv.server.discovery.agentless.VirtualNode;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.server.engine.settings.ServerObserver.Operation;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOutcome;
+import org.consulkv.state.session.SessionOwner;
 import org.consulkv.state.session.SessionQueries;
 
 /// Creates, renews and destroys sessions. Ids are random and expiry depends on the leader's clock,
@@ -41,6 +46,7 @@ public final class Sessions {
   private final Duration minTtl;
   private final SessionTimers timers;
   private final PeriodicTask sweep;
+  private final Map<SessionId, SessionOwner> unstoredOwners = new ConcurrentHashMap<>();
   private boolean leads;
   private boolean suspended;
 
@@ -69,28 +75,37 @@ public final class Sessions {
   ///
   /// @return the id; fails with an [ApiException]
   public CompletableFuture<SessionId> create(
-      NewSession request, CallerId caller, CommandProposer proposer) {
+      NewSession request, Caller caller, CommandProposer proposer) {
+    boolean isVirtual = AgentlessNode.hasName(request.node());
+    SessionOwner owner = isVirtual ? SessionPermissions.asOwner(caller).orElse(null) : null;
+    boolean storesOwner = snapshots.get().version() >= StateVersion.SESSION_OWNERS;
     Session session;
     try {
-      session = SessionValidator.check(request, unusedId(), minTtl);
+      session = SessionValidator.check(request, unusedId(), storesOwner ? owner : null, minTtl);
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    // A session with checks can only follow the registration that has created the node.
-    return AgentlessNode.hasName(session.node()) && session.dependencies().isEmpty()
-        ? virtualNode.create(caller).thenCompose(_ -> propose(session, caller, proposer))
-        : propose(session, caller, proposer);
-  }
-
-  private CompletableFuture<SessionId> propose(
-      Session session, CallerId caller, CommandProposer proposer) {
-    return proposer
-        .propose(new SessionCommand.Create(session), caller)
+    CompletableFuture<SessionCommand.Create> command =
+        isVirtual
+            ? virtualNode.prepare(session, caller.id())
+            : CompletableFuture.completedFuture(new SessionCommand.Create(session));
+    return command
+        .thenCompose(create -> proposer.propose(create, caller.id()))
         .thenApply(outcome -> {
           var _ = expect(outcome, SessionOutcome.Created.class);
+          if (owner != null && !storesOwner) {
+            unstoredOwners.put(session.id(), owner);
+          }
           restart(session);
           return session.id();
         });
+  }
+
+  /// Returns the stored owner. Before the state version has owners, only the leader that has
+  /// created a session knows it.
+  Optional<SessionOwner> ownerOf(Session session) {
+    return Optional.ofNullable(session.owner())
+        .or(() -> Optional.ofNullable(unstoredOwners.get(session.id())));
   }
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
@@ -126,6 +141,7 @@ public final class Sessions {
   /// Stops the timers when another server leads.
   public synchronized void stop() {
     leads = false;
+    unstoredOwners.clear();
     resetTimers();
   }
 
@@ -167,8 +183,9 @@ public final class Sessions {
     return SessionQueries.list(snapshots.get(), WatchSet.NONE).value();
   }
 
-  /// Removes the timer of a session that does not exist any more.
+  /// Forgets a session that does not exist any more.
   public void ended(SessionId id) {
+    unstoredOwners.remove(id);
     timers.stop(id);
   }
 

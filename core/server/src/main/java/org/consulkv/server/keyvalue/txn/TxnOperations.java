@@ -11,6 +11,7 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.keyvalue.kv.ChangeMessage;
 import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.txn.KvVerb;
@@ -63,6 +64,13 @@ public final class TxnOperations {
       return Permission.NONE; // TxnPermissions authorizes each part
     }
 
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return transaction.operations().stream()
+          .anyMatch(
+              it -> SessionPermissions.needsCurrentState(context, TxnPermissions.usedSession(it)));
+    }
+
     /// The verb precedes each name.
     @Override
     public List<String> resources() {
@@ -76,7 +84,10 @@ public final class TxnOperations {
       Caller caller = context.caller();
       Authorizer rules = caller.authorizer();
       CompletableFuture<TxnOutcome> outcome;
-      if (transaction.readOnly()) {
+      List<Failure> foreign = TxnPermissions.deniedSessions(context, transaction);
+      if (!foreign.isEmpty()) {
+        outcome = CompletableFuture.completedFuture(new TxnOutcome.RolledBack(foreign));
+      } else if (transaction.readOnly()) {
         List<Failure> denied =
             new TxnPermissions(rules, context.snapshot(), context.probePermissions())
                 .denied(transaction);

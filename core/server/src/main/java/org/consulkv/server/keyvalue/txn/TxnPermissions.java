@@ -3,8 +3,10 @@ package org.consulkv.server.keyvalue.txn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
+import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -13,6 +15,7 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.keyvalue.kv.HealthVisibility;
 import org.consulkv.server.keyvalue.kv.KvPermissions;
+import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Binding;
@@ -20,6 +23,7 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
@@ -46,9 +50,31 @@ final class TxnPermissions {
 
   /// The operations that the caller may not do.
   List<Failure> denied(TxnCommand transaction) {
+    return denied(transaction, caller, this::permission);
+  }
+
+  /// The operations that lock or unlock with a session of another owner. Unlike the owners of
+  /// catalog entries, those of sessions do not change while the transaction waits.
+  static List<Failure> deniedSessions(Context context, TxnCommand transaction) {
+    return denied(
+        transaction,
+        context.caller().authorizer(),
+        operation -> SessionPermissions.toUse(context, usedSession(operation)));
+  }
+
+  /// The session with which an operation locks or unlocks; empty if it does neither.
+  static String usedSession(TxnOp operation) {
+    return operation instanceof TxnOp.KvOp kv
+            && (kv.verb() == KvVerb.LOCK || kv.verb() == KvVerb.UNLOCK)
+        ? kv.session()
+        : "";
+  }
+
+  private static List<Failure> denied(
+      TxnCommand transaction, Authorizer caller, Function<TxnOp, Permission> needed) {
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < transaction.operations().size(); i++) {
-      Optional<Denial> denial = permission(transaction.operations().get(i)).denial(caller);
+      Optional<Denial> denial = needed.apply(transaction.operations().get(i)).denial(caller);
       if (denial.isPresent()) {
         failures.add(new Failure(i, denial.get().message("")));
       }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -56,12 +56,12 @@ class LeaderRegistrationTest {
     assertThat(
             node.server
                 .capability(Sessions.class)
-                .create(NewSession.of("node1"), CallerId.SYSTEM, node.server.writes()))
+                .create(NewSession.of("node1"), Caller.SYSTEM, node.server.writes()))
         .isCompleted();
     assertThat(
             node.server
                 .capability(Sessions.class)
-                .create(NewSession.of("other"), CallerId.SYSTEM, node.server.writes()))
+                .create(NewSession.of("other"), Caller.SYSTEM, node.server.writes()))
         .isCompletedExceptionally();
   }
 

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -80,7 +80,7 @@ class ReconcilerTest {
         leader
             .server
             .capability(Sessions.class)
-            .create(NewSession.of("web1"), CallerId.SYSTEM, leader.server.writes())
+            .create(NewSession.of("web1"), Caller.SYSTEM, leader.server.writes())
             .join();
     leader.lock("lock", session.toString());
     pool.is("web1", Status.FAILED);
@@ -340,7 +340,7 @@ class ReconcilerTest {
         leader
             .server
             .capability(Sessions.class)
-            .create(NewSession.of("web1"), CallerId.SYSTEM, leader.server.writes())
+            .create(NewSession.of("web1"), Caller.SYSTEM, leader.server.writes())
             .join();
     leader.lock("lock", session.toString());
     expire(5);

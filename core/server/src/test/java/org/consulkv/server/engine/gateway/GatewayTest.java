@@ -315,6 +315,7 @@ class GatewayTest {
             List.of(),
             null,
             null,
+            null,
             0,
             0);
     assertThat(node.log.propose(CommandCodec.encode(new SessionCommand.Create(session))).join())

@@ -22,6 +22,7 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.KvChanges;
@@ -179,7 +180,7 @@ class ReservationWaitTest {
   private String session() {
     var sessions = node.server.capability(Sessions.class);
     return sessions
-        .create(NewSession.of("node1"), CallerId.SYSTEM, node.server.writes())
+        .create(NewSession.of("node1"), Caller.SYSTEM, node.server.writes())
         .join()
         .text();
   }

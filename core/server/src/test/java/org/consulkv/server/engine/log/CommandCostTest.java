@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.Command;
@@ -66,7 +67,7 @@ class CommandCostTest {
     SessionId session =
         node.server
             .capability(Sessions.class)
-            .create(ASKED, CallerId.SYSTEM, node.server.writes())
+            .create(ASKED, Caller.SYSTEM, node.server.writes())
             .join();
     var destroy = new SessionCommand.Destroy(session);
     var deregister = new CatalogCommand.Deregister("node1", "", "");

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionQueries;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class SessionRestoreTest {
     var id =
         node.server
             .capability(Sessions.class)
-            .create(session, CallerId.SYSTEM, node.server.writes())
+            .create(session, Caller.SYSTEM, node.server.writes())
             .join();
     var image = new ByteArrayOutputStream();
     node.store.capture().writeTo(image);

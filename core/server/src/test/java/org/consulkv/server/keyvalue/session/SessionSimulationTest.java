@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionQueries;
@@ -62,7 +63,7 @@ class SessionSimulationTest {
     String id =
         node.server
             .capability(Sessions.class)
-            .create(asked, CallerId.SYSTEM, node.server.writes())
+            .create(asked, Caller.SYSTEM, node.server.writes())
             .join()
             .text();
     timings.put(id, new Timing(ttl, lockDelay, node.time.nanos()));

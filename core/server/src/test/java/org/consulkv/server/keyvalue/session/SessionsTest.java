@@ -11,6 +11,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionQueries;
@@ -205,9 +206,7 @@ class SessionsTest {
   private CompletableFuture<String> createFuture(String ttl, String behavior, Duration lockDelay) {
     var asked =
         new NewSession("node1", "s", lockDelay, behavior, ttl, List.of(), List.of(), List.of());
-    return sessions
-        .create(asked, CallerId.SYSTEM, node.server.writes())
-        .thenApply(Object::toString);
+    return sessions.create(asked, Caller.SYSTEM, node.server.writes()).thenApply(Object::toString);
   }
 
   private List<String> alive() {

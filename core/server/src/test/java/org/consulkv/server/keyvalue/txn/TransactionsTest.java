@@ -13,6 +13,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.MeshSettings;
@@ -105,7 +106,7 @@ class TransactionsTest {
     var asked = new NewSession("node1", "", lockDelay, "", "", List.of(), List.of(), List.of());
     return node.server
         .capability(Sessions.class)
-        .create(asked, CallerId.SYSTEM, node.server.writes())
+        .create(asked, Caller.SYSTEM, node.server.writes())
         .join()
         .text();
   }

@@ -1,0 +1,24 @@
+package org.consulkv.state.session;
+
+import java.util.List;
+
+/// Identifies the creator of a session on the virtual node, and the tokens that may replace its
+/// token. Only the leader interprets it.
+///
+/// @param accessor of the creator's token
+/// @param rulesDigest a hash of all rules of that token
+/// @param scopes the names that the token could write, and that tell it from other tenants; empty
+///   if there are none or too many
+public record SessionOwner(String accessor, long rulesDigest, List<Scope> scopes) {
+  public SessionOwner {
+    scopes = List.copyOf(scopes);
+  }
+
+  /// The name or prefix of a rule.
+  public record Scope(Kind kind, String name, boolean prefix) {}
+
+  public enum Kind {
+    SERVICE,
+    KEY
+  }
+}
