@@ -38,7 +38,13 @@ final class ClusterComponents {
 
     var snapshots =
         new SnapshotOperations(
-            log, store, engine.writes, clock, dependencies.random(), context.observer());
+            config.datacenter(),
+            log,
+            store,
+            engine.writes,
+            clock,
+            dependencies.random(),
+            context.observer());
     autopilotConfig =
         new AutopilotConfigStore(engine.writes, store::snapshot, timers, context.autopilot());
     replicas =

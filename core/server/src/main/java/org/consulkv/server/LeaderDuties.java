@@ -21,6 +21,8 @@ final class LeaderDuties implements LeadershipListener {
 
   private final Timers timers;
   private final List<Duty> duties = new ArrayList<>();
+  private final List<Duty> timed = new ArrayList<>();
+  private boolean isRunning;
 
   private record Duty(PeriodicTask starter, Runnable stop) {}
 
@@ -37,10 +39,31 @@ final class LeaderDuties implements LeadershipListener {
     return this;
   }
 
+  /// Adds a duty that measures times for rows of the state in its memory. It starts again after a
+  /// restore, so that the restored rows get their full time, as from a new leader.
+  synchronized LeaderDuties addTimed(String name, Runnable start, Runnable stop) {
+    add(name, start, stop);
+    timed.add(duties.getLast());
+    return this;
+  }
+
+  /// Takes no lock, because the apply thread calls it while it holds that of the store.
+  void restored() {
+    timers.after(Duration.ZERO, this::restartTimed);
+  }
+
+  private synchronized void restartTimed() {
+    if (isRunning) {
+      timed.reversed().forEach(LeaderDuties::stop);
+      timed.forEach(duty -> duty.starter().start());
+    }
+  }
+
   @Override
   public synchronized void leads(boolean leader) {
     if (leader) {
       LOG.info("cluster leadership acquired");
+      isRunning = true;
       duties.forEach(duty -> duty.starter().start());
     } else {
       LOG.info("cluster leadership lost");
@@ -56,9 +79,12 @@ final class LeaderDuties implements LeadershipListener {
   }
 
   synchronized void stop() {
-    for (Duty duty : duties.reversed()) {
-      duty.starter().stop();
-      AsyncErrors.reporting(duty.stop()).run();
-    }
+    isRunning = false;
+    duties.reversed().forEach(LeaderDuties::stop);
+  }
+
+  private static void stop(Duty duty) {
+    duty.starter().stop();
+    AsyncErrors.reporting(duty.stop()).run();
   }
 }

@@ -82,6 +82,7 @@ public final class Server implements AutoCloseable {
     observeChanges(dependencies, keyValue.endedSessions, discovery.reconciler);
     cluster = new ClusterComponents(dependencies, engine, discovery.members);
     duties = leaderDuties(dependencies.timers());
+    store.observeRestores(duties::restored);
   }
 
   private static void observeChanges(
@@ -106,10 +107,11 @@ public final class Server implements AutoCloseable {
         .add("activity_maintenance", cluster.activity::start, cluster.activity::stop)
         .add("acl_maintenance", security.maintenance::start, security.maintenance::stop)
         .add("acl_replication", security.replicator::start, security.replicator::stop)
-        .add("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
+        .addTimed("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
-        .add("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)
-        .add("agentless_reaper", discovery.instanceReaper::start, discovery.instanceReaper::stop)
+        .addTimed("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)
+        .addTimed(
+            "agentless_reaper", discovery.instanceReaper::start, discovery.instanceReaper::stop)
         .add("agentless_log", discovery.agentlessLog::start, discovery.agentlessLog::stop)
         .add("ttl_monitor", checks.ttls::start, checks.ttls::stop)
         .add("server_probes", checks.probes::start, checks.probes::stop)

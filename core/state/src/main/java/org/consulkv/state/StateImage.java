@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.state.codec.BlockInput;
 import org.consulkv.state.codec.BlockOutput;
@@ -283,6 +284,38 @@ public final class StateImage {
       rows(table).lastIndex = header.lastIndex();
     }
     return table;
+  }
+
+  /// Copies a file, and changes the rows of one table. Other rows are not decoded.
+  ///
+  /// @param change must keep the row's key and indexes
+  /// @return the number of rows that differ
+  /// @throws IOException if the file is damaged or incomplete
+  public static <T> long rewrite(
+      InputStream source, OutputStream target, Table<T> table, UnaryOperator<T> change)
+      throws IOException {
+    BlockInput in = new BlockInput(source);
+    BlockOutput out = new BlockOutput(target);
+    boolean isInTable = false;
+    long changed = 0;
+    while (in.next()) {
+      if (in.number() == TABLE) {
+        isInTable =
+            SnapshotCodec.readTableHeader(new MessageReader(in.field()))
+                .name()
+                .equals(table.name());
+      }
+      if (in.number() == ROW && isInTable) {
+        T before = table.codec().read(in.message());
+        T after = change.apply(before);
+        changed += after.equals(before) ? 0 : 1;
+        out.field(ROW, table.codec(), after);
+      } else {
+        out.field(in.number(), in.field());
+      }
+    }
+    out.finish();
+    return changed;
   }
 
   /// Receives each row of a file.

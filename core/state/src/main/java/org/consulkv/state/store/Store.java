@@ -73,6 +73,7 @@ public final class Store implements StateMachine<Outcome> {
   private final AtomicLong loads = new AtomicLong();
   private volatile long purgeIndex;
   private volatile Runnable purgeObserver = () -> {};
+  private volatile Runnable restoreObserver = () -> {};
 
   /// Replaced by a restore, so that trees from before it are not subtracted.
   private volatile AtomicLong keys = new AtomicLong();
@@ -187,6 +188,12 @@ public final class Store implements StateMachine<Outcome> {
     purgeObserver = action;
   }
 
+  /// Sets the action that runs on the apply thread after an uploaded snapshot has replaced the
+  /// state.
+  public void observeRestores(Runnable action) {
+    restoreObserver = action;
+  }
+
   /// Sets the action that runs on the apply thread when the clock of expiring keys has a new
   /// reading.
   public void observeClock(Consumer<ExpiryTables.LoggedClock> action) {
@@ -258,6 +265,7 @@ public final class Store implements StateMachine<Outcome> {
         purgeObserver.run();
       } else if (outcome instanceof RestoreOutcome.Restored) {
         recent.clear(txn.index());
+        restoreObserver.run();
       }
     }
     return outcomes;

@@ -2,6 +2,7 @@ package org.consulkv.server.cluster.operator;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.queuing.FairQueue;
@@ -39,6 +41,8 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Node;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.restore.RestoreOutcome;
@@ -46,11 +50,15 @@ import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.store.Store;
 import org.consulkv.state.store.Tables;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
 /// Threading: thread-safe. The methods block, so the operations call them on [#THREADS].
 public final class SnapshotOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
+
   /// Saving and restoring compute for seconds, and a virtual thread would keep its carrier from
   /// other requests.
   public static final Executor THREADS = WorkerThreads.of("snapshot-archive", 8);
@@ -68,6 +76,7 @@ public final class SnapshotOperations {
           MAX_SAVES,
           FairQueue.QueueLimits.of(MAX_WAITING_SAVES, MAX_WAIT, Overload.of("snapshots")));
 
+  private final String datacenter;
   private final ReplicatedLog<Outcome> log;
   private final Store store;
   private final CommandProposer writes;
@@ -81,12 +90,14 @@ public final class SnapshotOperations {
   private volatile @Nullable Instant lastSaved;
 
   public SnapshotOperations(
+      String datacenter,
       ReplicatedLog<Outcome> log,
       Store store,
       CommandProposer writes,
       Clock clock,
       RandomSource randomSource,
       ServerObserver observer) {
+    this.datacenter = datacenter;
     this.log = log;
     this.store = store;
     this.writes = writes;
@@ -244,6 +255,7 @@ public final class SnapshotOperations {
       requireVersion(received);
       discardAbandonedUpload();
       requireMemory(received);
+      adoptNodes(received);
       // The client decides how long the upload takes, and its token may be gone by now.
       caller.current().require(Permission.ACL_WRITE);
       long upload = randomSource.below(Long.MAX_VALUE);
@@ -292,6 +304,28 @@ public final class SnapshotOperations {
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);
+    }
+  }
+
+  /// Gives the nodes of another datacenter's snapshot the name of this one, which decides their DNS
+  /// names and whether their addresses are translated. The upload is changed before it is logged,
+  /// so servers of every release get the same rows.
+  private void adoptNodes(UploadedSnapshot received) {
+    UnaryOperator<Node> adopt =
+        node -> node.datacenter().isEmpty() ? node : node.withDatacenter(datacenter);
+    UploadedSnapshot.Conversion<Long> rewrite =
+        (in, out) -> StateImage.rewrite(in, out, CatalogTables.NODES, adopt);
+    try (InputStream state = received.open()) {
+      // The first pass spares the usual restore a second file.
+      long nodes = rewrite.convert(state, OutputStream.nullOutputStream());
+      if (nodes > 0) {
+        long _ = received.replace(rewrite);
+        LOG.atInfo()
+            .addKeyValue("nodes", nodes)
+            .log("restoring the nodes of another datacenter as those of this one");
+      }
+    } catch (IOException e) {
+      throw new ApiException(ErrorKind.STORAGE, "failed to convert the received snapshot: " + e, e);
     }
   }
 

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deletes keys that have been critical for their `DeleteAfter`. That is measured with the leader's
-/// monotonic clock, and starts again on a new leader. [Removals] and [AgentAbsences] can delay a
-/// deletion.
+/// monotonic clock, and starts again on a new leader and after a restore. [Removals] and
+/// [AgentAbsences] can delay a deletion.
 ///
 /// A round visits the keys that have such a time, and no others. It runs after a change of health
 /// and at the next deadline, and never while there are no such keys.

@@ -132,7 +132,8 @@ public final class Sessions {
     return find(parsed).filter(this::restart);
   }
 
-  /// Starts the timers when this server becomes the leader. Every session gets its full time again.
+  /// Starts the timers when this server becomes the leader, and after a restore. Every session gets
+  /// its full time again.
   public synchronized void start() {
     leads = true;
     resetTimers();
@@ -170,7 +171,7 @@ public final class Sessions {
     return timers.size();
   }
 
-  /// Starts the timers of sessions that came with a restored snapshot.
+  /// Starts missing timers, such as that of a session whose creation had an unknown outcome.
   private void sweep() {
     for (Session session : all()) {
       if (!timers.has(session.id())) {
