@@ -10,9 +10,12 @@ public final class LogException extends RuntimeException {
     STORAGE,
     /// Too many commands are waiting; the command was not appended.
     OVERLOADED,
+    /// Another change of the members or of the leader is in progress; nothing was changed.
+    CHANGING,
     /// The command exceeds the maximum size of a log entry; it was not appended.
     TOO_LARGE,
-    /// The request is invalid for this log; nothing was changed.
+    /// The request is invalid for this log, or a server that it needs has not responded; nothing
+    /// was changed.
     REFUSED,
     /// The result was lost: the command may have been applied, or may still be.
     UNKNOWN

@@ -9,6 +9,9 @@ import org.consulkv.ports.LogStatus.Peer;
 /// A member is identified by its node id and not by its address. All addresses may change at once,
 /// and then no majority could log the new ones.
 ///
+/// One change runs at a time. Another one fails with [LogException.Reason#CHANGING] and is not
+/// queued, because it was decided for members that are about to change.
+///
 /// Threading: thread-safe. Futures fail with a [LogException], whose reason says whether the change
 /// can still happen later.
 public interface LogMembership {
@@ -24,6 +27,12 @@ public interface LogMembership {
   ///
   /// @param id the new leader; empty for any voter that is up to date
   CompletableFuture<Void> transferLeadership(String id);
+
+  /// Whether this server leads, and a change is in progress. The listed members are then
+  /// provisional.
+  default boolean isChanging() {
+    return false;
+  }
 
   /// A Raft group whose members cannot change.
   ///

@@ -90,7 +90,8 @@ final class ClusterComponents {
             context.membership(),
             context.pool(),
             conditions,
-            autopilot::keepOut);
+            autopilot::keepOut,
+            timers);
 
     Capabilities capabilities = engine.capabilities;
     capabilities

@@ -28,7 +28,8 @@ public final class RaftRemovePeer extends ClientCommand {
         """
         Specify either -id or -address, as "consul operator raft list-peers" prints
         them. The cluster must have a leader. For a failed server that "consul members"
-        still lists, use "consul force-leave".
+        still lists, use "consul force-leave". If the members are changing, the command
+        waits for up to 16 seconds.
         """,
         "consul operator raft remove-peer -address=10.0.0.3:8300");
   }

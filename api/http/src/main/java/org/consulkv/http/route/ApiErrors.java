@@ -10,6 +10,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ public final class ApiErrors {
     return switch (problem) {
       case ApiException known -> known;
       case CompletionException wrapped when wrapped.getCause() != null -> asApi(wrapped.getCause());
-      case LogException log -> new ApiException(kind(log), message(log), log);
+      case LogException log -> LogErrors.translate(log);
       case RuntimeException other
           when other.getCause() instanceof IOException disk && FileErrors.isOfDisk(disk) -> {
         LOG.error("HTTP request failed with a disk error", other);
@@ -46,23 +47,6 @@ public final class ApiErrors {
     return "the agent cannot use its data directory: "
         + Objects.requireNonNullElse(reason, "see its log")
         + ". Free space or repair its disk, and repeat the request";
-  }
-
-  private static ErrorKind kind(LogException problem) {
-    return switch (problem.reason()) {
-      case NO_LEADER -> ErrorKind.NO_LEADER;
-      case STORAGE -> ErrorKind.STORAGE;
-      case OVERLOADED -> ErrorKind.OVERLOADED;
-      case TOO_LARGE -> ErrorKind.TOO_LARGE;
-      case REFUSED -> ErrorKind.REFUSED;
-      case UNKNOWN -> ErrorKind.UNKNOWN_OUTCOME;
-    };
-  }
-
-  private static String message(LogException problem) {
-    return problem.reason() == LogException.Reason.NO_LEADER
-        ? "No cluster leader"
-        : String.valueOf(problem.getMessage());
   }
 
   /// The response to a request that is refused before it reaches its route.

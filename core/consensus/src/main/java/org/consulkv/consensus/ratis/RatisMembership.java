@@ -15,6 +15,9 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.protocol.exceptions.SetConfigurationException;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.consulkv.base.time.Durations;
 import org.consulkv.consensus.batch.Batcher;
 import org.consulkv.ports.AsyncErrors;
@@ -44,9 +47,17 @@ public final class RatisMembership<R> implements LogMembership {
   private static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(700);
 
   private static final String LAST_VOTER = "cannot remove the last voter";
+  private static final String IN_PROGRESS =
+      "another change of the Raft members or of the leader is in progress";
 
   private final Supplier<@Nullable RatisNode<R>> node;
   private final Batcher<R> batcher;
+
+  /// The change in progress; guarded by this object's lock.
+  private @Nullable Running running;
+
+  /// A change of an earlier leadership blocks no other, even if Ratis has not ended it.
+  private record Running(RatisNode<?> leader, long term) {}
 
   /// @param node returns the running server; null if there is none
   /// @param batcher paused while leadership is transferred
@@ -57,7 +68,7 @@ public final class RatisMembership<R> implements LogMembership {
 
   @Override
   public CompletableFuture<Void> put(Peer peer) {
-    return onLeader(leader -> put(leader, peer));
+    return alone(leader -> put(leader, peer));
   }
 
   /// A server that changes its role is removed first. Otherwise the joint configuration would list
@@ -73,7 +84,7 @@ public final class RatisMembership<R> implements LogMembership {
     }
     if (before.stream()
         .anyMatch(known -> known.id().equals(peer.id()) && known.voter() != peer.voter())) {
-      return change(leader, before, after).thenCompose(_ -> put(peer));
+      return change(leader, before, after).thenCompose(_ -> onLeader(still -> put(still, peer)));
     }
     after.add(peer);
     return change(leader, before, after);
@@ -81,7 +92,7 @@ public final class RatisMembership<R> implements LogMembership {
 
   @Override
   public CompletableFuture<Void> remove(String id) {
-    return onLeader(leader -> {
+    return alone(leader -> {
       List<Peer> before = leader.status(0, -1).peers();
       return change(leader, before, without(before, id));
     });
@@ -110,6 +121,10 @@ public final class RatisMembership<R> implements LogMembership {
   /// leader. Entries in flight at the end of leadership would have an unknown outcome.
   @Override
   public CompletableFuture<Void> transferLeadership(String id) {
+    return alone(_ -> pauseAndTransfer(id));
+  }
+
+  private CompletableFuture<Void> pauseAndTransfer(String id) {
     return batcher
         .pause()
         .completeOnTimeout(null, COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -169,8 +184,46 @@ public final class RatisMembership<R> implements LogMembership {
     return execute(() -> leader.transferLeadership(target, timeout))
         .exceptionallyCompose(failure ->
             leader.leads()
-                ? transfer(leader, targets, timeout, String.valueOf(failure.getMessage()))
+                ? transfer(
+                    leader,
+                    targets,
+                    timeout,
+                    String.valueOf(AsyncErrors.cause(failure).getMessage()))
                 : CompletableFuture.failedFuture(failure));
+  }
+
+  @Override
+  public synchronized boolean isChanging() {
+    RatisNode<R> leader = node.get();
+    return leader != null && leader.leads() && isChanging(leader);
+  }
+
+  /// A new leader completes the change that its predecessor has begun.
+  private boolean isChanging(RatisNode<R> leader) {
+    LogStatus status = leader.status(0, -1);
+    return new Running(leader, leader.term()).equals(running)
+        || leader.voters().size() > 1
+        || status.peersIndex() > status.commitIndex();
+  }
+
+  /// Runs a change, which may have several steps, unless another one is in progress.
+  private CompletableFuture<Void> alone(Function<RatisNode<R>, CompletableFuture<Void>> change) {
+    return onLeader(leader -> {
+      var started = new Running(leader, leader.term());
+      synchronized (this) {
+        if (isChanging(leader)) {
+          return CompletableFuture.failedFuture(new LogException(Reason.CHANGING, IN_PROGRESS));
+        }
+        running = started;
+      }
+      return AsyncErrors.attempt(() -> change.apply(leader)).whenComplete((_, _) -> ended(started));
+    });
+  }
+
+  private synchronized void ended(Running change) {
+    if (change.equals(running)) {
+      running = null;
+    }
   }
 
   private CompletableFuture<Void> onLeader(Function<RatisNode<R>, CompletableFuture<Void>> action) {
@@ -218,8 +271,20 @@ public final class RatisMembership<R> implements LogMembership {
       case LeaderNotReadyException e -> new LogException(Reason.NO_LEADER, message, e);
       case LeaderSteppingDownException e -> new LogException(Reason.NO_LEADER, message, e);
       case ReconfigurationInProgressException e ->
+          new LogException(Reason.CHANGING, IN_PROGRESS, e);
+      case ReconfigurationTimeoutException e ->
           new LogException(
-              Reason.OVERLOADED, "another change of the Raft configuration is in progress", e);
+              Reason.REFUSED,
+              "the server was not added, because it did not catch up with the log; check that the"
+                  + " leader can reach its server port",
+              e);
+      case SetConfigurationException e -> new LogException(Reason.REFUSED, message, e);
+      case TransferLeadershipException e ->
+          new LogException(
+              Reason.REFUSED,
+              "the chosen server did not take over the leadership; run consul doctor: "
+                  + e.getMessage(),
+              e);
       default -> new LogException(Reason.UNKNOWN, message, cause);
     };
   }

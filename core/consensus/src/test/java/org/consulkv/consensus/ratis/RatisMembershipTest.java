@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -345,6 +346,38 @@ class RatisMembershipTest {
     }
     assertThat(servers.leader().commit("c")).isEqualTo(3);
     Await.until(() -> servers.all().stream().allMatch(s -> s.log().status().peers().size() == 3));
+  }
+
+  @Test
+  void namesTheCauseWhileAndAfterAServerFailsToJoin() throws IOException {
+    join("n1");
+    servers.stop(servers.start("n2", List.of()));
+    LogMembership membership = first.log().membership();
+
+    CompletableFuture<Void> joining = membership.put(new Peer("n2", "", true));
+
+    for (var change : List.of(membership.remove("n1"), membership.transferLeadership("n1"))) {
+      assertThat(change)
+          .failsWithin(20, SECONDS)
+          .withThrowableThat()
+          .withMessageContaining("another change");
+    }
+    assertThat(joining)
+        .failsWithin(60, SECONDS)
+        .withThrowableThat()
+        .withMessageContaining("did not catch up");
+    assertThat(RestartableLog.reasonOf(joining)).isEqualTo(Reason.REFUSED);
+    assertThat(membership.remove("n1")).succeedsWithin(20, SECONDS);
+  }
+
+  @Test
+  void refusesATransferToAServerThatDoesNotTakeOver() throws IOException {
+    join("n1");
+    servers.stop(join("n2"));
+    first.commit("b");
+
+    assertThat(RestartableLog.reasonOf(first.log().membership().transferLeadership("n2")))
+        .isEqualTo(Reason.REFUSED);
   }
 
   private RestartableLog join(String id) throws IOException {

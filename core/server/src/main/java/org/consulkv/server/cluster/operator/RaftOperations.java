@@ -2,6 +2,7 @@ package org.consulkv.server.cluster.operator;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,9 +11,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.engine.error.ApiException;
@@ -27,15 +31,22 @@ import org.consulkv.state.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /// Shows and changes the Raft group for operators. Changes require that this server is the leader.
+/// Each waits for the change that is in progress, and is then checked against its result.
 ///
 /// Threading: thread-safe.
 public final class RaftOperations {
+  /// Outlasts the 15 s after which the leader gives up adding a server that does not respond.
+  static final Duration MAX_WAIT = Duration.ofSeconds(16);
+
+  private static final Duration WAIT_STEP = Duration.ofMillis(50);
+
   private final Supplier<LogStatus> log;
   private final BooleanSupplier hasState;
   private final LogMembership membership;
   private final ClusterMembers pool;
   private final ServerConditions conditions;
   private final Consumer<String> removing;
+  private final Timers timers;
 
   /// @param hasState whether this server has applied a command
   /// @param removing receives the id of a server before it is removed
@@ -45,7 +56,9 @@ public final class RaftOperations {
       LogMembership membership,
       ClusterMembers pool,
       ServerConditions conditions,
-      Consumer<String> removing) {
+      Consumer<String> removing,
+      Timers timers) {
+    this.timers = timers;
     this.log = log;
     this.hasState = hasState;
     this.membership = membership;
@@ -226,6 +239,10 @@ public final class RaftOperations {
   /// @param key `id` or `address`
   /// @return fails with an [ApiException]
   public CompletableFuture<Void> remove(String key, String value) {
+    return whenSettled(() -> removeNow(key, value), MAX_WAIT);
+  }
+
+  private CompletableFuture<Void> removeNow(String key, String value) {
     String id =
         configuration().servers().stream()
             .filter(server -> value.equals(key.equals("id") ? server.id() : server.address()))
@@ -241,23 +258,29 @@ public final class RaftOperations {
           ErrorKind.REFUSED, "peer " + id + " cannot be removed: it is the only server");
     }
     removing.accept(id);
-    return translated(membership.remove(id));
+    return membership.remove(id);
   }
 
   /// Removes a server that wants to leave. Succeeds if it is not a member.
   ///
   /// @return fails with an [ApiException]
   public CompletableFuture<Void> removePeer(String id) {
-    if (log.get().peers().stream().noneMatch(peer -> peer.id().equals(id))) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return remove("id", id);
+    return whenSettled(
+        () ->
+            log.get().peers().stream().anyMatch(peer -> peer.id().equals(id))
+                ? removeNow("id", id)
+                : completedFuture(null),
+        MAX_WAIT);
   }
 
   /// Transfers leadership, as [TransferLeader].
   ///
   /// @return fails with an [ApiException]
   public CompletableFuture<Void> transferLeader(String id) {
+    return whenSettled(() -> transferNow(id), MAX_WAIT);
+  }
+
+  private CompletableFuture<Void> transferNow(String id) {
     LogStatus status = log.get();
     Optional<Peer> target =
         status.peers().stream().filter(peer -> peer.id().equals(id)).findFirst();
@@ -278,7 +301,7 @@ public final class RaftOperations {
               + "\" is degraded: "
               + ConditionReport.word(degraded.cause()));
     }
-    return translated(membership.transferLeadership(id));
+    return membership.transferLeadership(id);
   }
 
   private Map<String, ClusterMember> known() {
@@ -293,8 +316,24 @@ public final class RaftOperations {
         : member.server().map(ClusterMember.ServerPart::host).orElse(peer.address());
   }
 
-  private static CompletableFuture<Void> translated(CompletableFuture<Void> change) {
-    return change.exceptionallyCompose(
-        failure -> CompletableFuture.failedFuture(LogErrors.translate(failure)));
+  /// Starts a change when no other is in progress, or at the end of the wait.
+  private CompletableFuture<Void> whenSettled(
+      Supplier<CompletableFuture<Void>> change, Duration wait) {
+    if (wait.isPositive() && membership.isChanging()) {
+      return later(change, wait);
+    }
+    return AsyncErrors.attempt(change)
+        .exceptionallyCompose(failure ->
+            wait.isPositive()
+                    && AsyncErrors.cause(failure) instanceof LogException refused
+                    && refused.reason() == LogException.Reason.CHANGING
+                ? later(change, wait)
+                : CompletableFuture.failedFuture(LogErrors.translate(failure)));
+  }
+
+  private CompletableFuture<Void> later(Supplier<CompletableFuture<Void>> change, Duration wait) {
+    var paused = new CompletableFuture<Void>();
+    timers.after(WAIT_STEP, () -> paused.complete(null));
+    return paused.thenCompose(_ -> whenSettled(change, wait.minus(WAIT_STEP)));
   }
 }

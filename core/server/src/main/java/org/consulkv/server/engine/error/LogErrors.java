@@ -39,6 +39,11 @@ public final class LogErrors {
               ErrorKind.OVERLOADED,
               "too many writes are waiting already, nothing was changed; try again later",
               log);
+      case CHANGING ->
+          new ApiException(
+              ErrorKind.OVERLOADED,
+              log.getMessage() + ", nothing was changed; try again later",
+              log);
       case TOO_LARGE ->
           new ApiException(
               ErrorKind.TOO_LARGE, "the change is too large for the log: " + log.getMessage(), log);
