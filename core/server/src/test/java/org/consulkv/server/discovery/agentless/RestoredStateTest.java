@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.checks.Beat;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.agentless.AgentlessCommand;
@@ -69,7 +69,7 @@ class RestoredStateTest {
     var id =
         node.server
             .capability(Sessions.class)
-            .create(session, CallerId.SYSTEM, node.server.writes())
+            .create(session, Caller.SYSTEM, node.server.writes())
             .join();
     assertThat(node.lock("lock", id.text())).isTrue();
 
