@@ -45,6 +45,10 @@ public final class StateVersion {
   /// The virtual node can be removed while it is empty, and a session creates it. Since 2.2.0.
   public static final int REMOVABLE_VIRTUAL_NODE = 4;
 
+  /// Maintenance mode stops a removal of an agentless instance that the leader has already
+  /// proposed. Since 2.2.0.
+  public static final int MAINTENANCE_STOPS_REMOVAL = 4;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 3;

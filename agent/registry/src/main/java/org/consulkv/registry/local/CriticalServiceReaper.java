@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deregisters services with a check that has been critical for longer than its
-/// `deregister_critical_service_after`. It looks for them every 30 seconds.
+/// `deregister_critical_service_after`. It looks for them every 30 seconds. Maintenance mode of the
+/// service or the node suspends this.
 ///
 /// A check may fail because of an outage of the servers. So while any such time runs, each round
 /// contacts the leader, and all times start again after a round that could not.

@@ -295,6 +295,9 @@ public final class LocalState implements CheckListener {
       removeFromService(check);
       withResult.remove(id);
       criticalSinceNanos.remove(id);
+      if (Check.isMaintenance(id)) {
+        maintenanceEnded(check.serviceId());
+      }
       deferrals.cancel(id);
       heartbeatTokens.remove(id);
       boolean _ = unlisted.remove(id);
@@ -386,24 +389,46 @@ public final class LocalState implements CheckListener {
     }
   }
 
-  /// Whether a critical check will deregister its service unless it recovers.
-  synchronized boolean awaitsDeregistration() {
-    return criticalSinceNanos.keySet().stream().map(checks::get).anyMatch(LocalState::deregisters);
+  /// Whether this agent has neither a service nor a check.
+  public synchronized boolean isEmpty() {
+    return services.isEmpty() && idsOf("").isEmpty();
   }
 
-  private static boolean deregisters(@Nullable LocalCheck check) {
-    return check != null && check.deregisterAfter().isPositive() && !check.serviceId().isEmpty();
+  /// Whether a critical check will deregister its service unless it recovers.
+  synchronized boolean awaitsDeregistration() {
+    return criticalSinceNanos.keySet().stream().map(checks::get).anyMatch(this::deregisters);
+  }
+
+  private boolean deregisters(@Nullable LocalCheck check) {
+    return check != null
+        && check.deregisterAfter().isPositive()
+        && !check.serviceId().isEmpty()
+        && !checks.containsKey(Check.NODE_MAINTENANCE)
+        && !checks.containsKey(Check.SERVICE_MAINTENANCE + check.serviceId());
   }
 
   /// Starts the time of each critical check again, from its next run.
   synchronized void restartCriticalTimes() {
     long nowNanos = clock.nanos();
-    criticalSinceNanos.replaceAll((id, sinceNanos) -> {
-      long nextNanos =
-          nowNanos
-              + check(id).map(LocalCheck::definition).map(it -> it.interval().toNanos()).orElse(0L);
-      return nextNanos - sinceNanos > 0 ? nextNanos : sinceNanos; // a grace period may end later
-    });
+    criticalSinceNanos.replaceAll((id, sinceNanos) -> restarted(id, sinceNanos, nowNanos));
+  }
+
+  /// The time in maintenance mode does not count towards a deregistration.
+  ///
+  /// @param serviceId empty for the node
+  private void maintenanceEnded(String serviceId) {
+    long nowNanos = clock.nanos();
+    for (String check : serviceId.isEmpty() ? checks.keySet() : idsOf(serviceId)) {
+      criticalSinceNanos.computeIfPresent(
+          check, (id, sinceNanos) -> restarted(id, sinceNanos, nowNanos));
+    }
+  }
+
+  private long restarted(String id, long sinceNanos, long nowNanos) {
+    long nextNanos =
+        nowNanos
+            + check(id).map(LocalCheck::definition).map(it -> it.interval().toNanos()).orElse(0L);
+    return nextNanos - sinceNanos > 0 ? nextNanos : sinceNanos; // a grace period may end later
   }
 
   /// The names of the services with a check that has been critical for too long, by their ids.

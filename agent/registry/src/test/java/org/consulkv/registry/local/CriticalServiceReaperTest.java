@@ -1,5 +1,6 @@
 package org.consulkv.registry.local;
 
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.ports.AuditTrail;
@@ -41,6 +43,26 @@ class CriticalServiceReaperTest {
     agent.time.advance(ofSeconds(31));
     assertThat(agent.catalogIds()).isEmpty();
     assertThat(agent.state.services()).isEmpty();
+  }
+
+  @Test
+  void keepsAServiceInMaintenanceAndRestartsTheTimeAfterwards() {
+    assertKeptDuring(enable -> agent.registrations.maintainService("web", enable, "", ""));
+  }
+
+  @Test
+  void keepsTheServicesOfANodeInMaintenanceAndRestartsTheTimeAfterwards() {
+    assertKeptDuring(enable -> agent.registrations.maintainNode(enable, "", ""));
+  }
+
+  private void assertKeptDuring(Consumer<Boolean> maintenance) {
+    maintenance.accept(true);
+    agent.time.advance(ofMinutes(10));
+    maintenance.accept(false);
+    agent.time.advance(ofSeconds(59));
+    assertThat(agent.catalogIds()).contains("web");
+    agent.time.advance(ofSeconds(32));
+    assertThat(agent.catalogIds()).isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.consulkv.state.agentless;
 
 import java.util.Optional;
 import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.health.KeyFailure;
@@ -14,6 +15,12 @@ import org.consulkv.state.radix.WatchSet;
 /// @param changeCount see [StatusHistory#count]
 
 public record CheckFailure(String checkId, long definitionIndex, long changeCount) {
+  /// Whether the instance of a check is in maintenance mode, which suspends its removal.
+  public static boolean isInMaintenance(StateView view, Check check) {
+    var id = AgentlessNode.scoped(Check.SERVICE_MAINTENANCE + check.serviceId());
+    return view.first(CatalogTables.CHECK_ID, id, WatchSet.NONE).isPresent();
+  }
+
   /// Returns the failure that may remove the instance of a check. There is none before the first
   /// result, and none while the output says nothing about the instance.
   public static Optional<CheckFailure> of(StateView view, Check check) {

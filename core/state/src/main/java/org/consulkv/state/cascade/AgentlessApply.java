@@ -244,6 +244,9 @@ public final class AgentlessApply {
     for (CheckFailure failure : failures) {
       txn.first(CatalogTables.CHECK_ID, AgentlessNode.scoped(failure.checkId()))
           .filter(check -> CheckFailure.of(txn, check).equals(Optional.of(failure)))
+          .filter(check ->
+              txn.version() < StateVersion.MAINTENANCE_STOPS_REMOVAL
+                  || !CheckFailure.isInMaintenance(txn, check))
           .ifPresent(check -> {
             CatalogApply.removeService(txn, check.node(), check.serviceId());
             removed.add(check.serviceId());

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /// Removes agentless instances with a check that has been critical for too long, because no agent
 /// cleans up after them. The time is measured with the leader's monotonic clock, and starts again
-/// on a new leader and after a restore. [Removals] can delay a removal.
+/// on a new leader and after a restore. [Removals] can delay a removal. An instance in maintenance
+/// mode stays, and its time starts again afterwards.
 ///
 /// A pass visits only the critical checks of the virtual node, a bounded number in each round. It
 /// runs after they have changed, and at the next deadline.
@@ -167,6 +168,7 @@ public final class CriticalInstanceReaper {
         Check check = checks.next();
         visited++;
         CheckFailure.of(snapshot, check)
+            .filter(_ -> !CheckFailure.isInMaintenance(snapshot, check))
             .filter(failure -> isDue(failure, check))
             .ifPresent(due::add);
       }

@@ -10,11 +10,16 @@ import static org.consulkv.state.catalog.Check.PASSING;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.discovery.removal.RemovalOperations;
 import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckFailure;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
@@ -45,6 +50,34 @@ class CriticalInstanceReaperTest {
     web.start("a", ZERO);
     node.server.configureAgentlessRemoval(LIMIT);
     assertRemovedAfter(AgentlessServer.TTL.plus(LIMIT));
+  }
+
+  @Test
+  void maintenanceKeepsAnInstanceAndItsEndRestartsTheTime() {
+    web.start("a", LIMIT);
+    node.time.advance(LIMIT);
+    maintain(true);
+    node.time.advance(ofMinutes(10));
+    maintain(false);
+    assertRemovedAfter(LIMIT);
+  }
+
+  @Test
+  void maintenanceAlsoStopsARemovalThatWasAlreadyDecided() {
+    web.start("a", LIMIT);
+    web.report("a", CRITICAL);
+    Check check =
+        web.state()
+            .first(CatalogTables.CHECK_ID, AgentlessNode.scoped("a"), WatchSet.NONE)
+            .orElseThrow();
+    CheckFailure failure = CheckFailure.of(web.state(), check).orElseThrow();
+    maintain(true);
+    node.server.writes().propose(new AgentlessCommand.RemoveFailed(List.of(failure))).join();
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  private void maintain(boolean enable) {
+    node.run(new Maintenance.Switch(AgentlessNode.NAME, "a", enable, "")).join();
   }
 
   @Test
