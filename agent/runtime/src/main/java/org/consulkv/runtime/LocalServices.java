@@ -133,6 +133,7 @@ final class LocalServices implements AutoCloseable {
                     CatalogCheckSource.of(operations, dependencies.timers(), backoff),
                     Optional.of(node.tokenSource()).filter(_ -> config.acl().enabled()),
                     node.tokens()::agent,
+                    config.agentless().enabled(),
                     dependencies.timers()),
                 listener,
                 node.tls()::checks);

@@ -24,6 +24,7 @@ import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /// Watches the checks that alias checks mirror: this agent's own in its local state, those of other
 /// nodes in the catalog. A target that the token of the alias check may not read counts as missing.
+///
+/// With `agentless.enabled`, a service ID means what it does in a request to this agent: the local
+/// service if there is one, otherwise the agentless instance.
 ///
 /// Threading: thread-safe.
 public final class LocalAliasSource implements AliasSource {
@@ -43,6 +47,7 @@ public final class LocalAliasSource implements AliasSource {
   private final CatalogCheckSource catalog;
   private final Optional<TokenSource> permissions;
   private final Supplier<String> agentToken;
+  private final boolean agentless;
   private final Timers timers;
   private final AliasUpdates updates;
 
@@ -51,16 +56,19 @@ public final class LocalAliasSource implements AliasSource {
 
   /// @param permissions empty without access control
   /// @param agentToken reads other nodes for checks of the configuration that have no token
+  /// @param agentless `agentless.enabled`
   public LocalAliasSource(
       LocalState state,
       CatalogCheckSource catalog,
       Optional<TokenSource> permissions,
       Supplier<String> agentToken,
+      boolean agentless,
       Timers timers) {
     this.state = state;
     this.catalog = catalog;
     this.permissions = permissions;
     this.agentToken = agentToken;
+    this.agentless = agentless;
     this.timers = timers;
     updates = new AliasUpdates(timers);
     var _ = state.changes().ofChecks(this::checksChanged); // lasts as long as the state
@@ -86,7 +94,12 @@ public final class LocalAliasSource implements AliasSource {
         target.node().isEmpty() || FoldedName.same(target.node(), state.node().name());
     return isLocal
         ? new LocalWatch(check.id(), target.serviceId(), changed).start()
-        : catalog.watch(target, () -> callerToken(check.id()).orElseGet(agentToken), changed);
+        : watchCatalog(check.id(), target, changed);
+  }
+
+  private AliasWatch watchCatalog(
+      String aliasId, Probe.Alias target, Consumer<Optional<List<Aliased>>> changed) {
+    return catalog.watch(target, () -> callerToken(aliasId).orElseGet(agentToken), changed);
   }
 
   /// As [LocalState#callerToken]; the anonymous token for a check that was just removed.
@@ -105,6 +118,8 @@ public final class LocalAliasSource implements AliasSource {
 
     private volatile boolean closed;
     private @Nullable Scheduled retry;
+    private @Nullable AgentlessWatch instance; // while the local state lacks the service
+    private boolean wasLocal;
 
     LocalWatch(String aliasId, String serviceId, Consumer<Optional<List<Aliased>>> changed) {
       this.aliasId = aliasId;
@@ -124,6 +139,7 @@ public final class LocalAliasSource implements AliasSource {
           byTarget.computeIfPresent(
               target, (_, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);
         }
+        update(); // closes the watch of an agentless instance
       };
     }
 
@@ -133,9 +149,18 @@ public final class LocalAliasSource implements AliasSource {
 
     @Override
     public int run() {
+      if (!closed && agentless && !serviceId.isEmpty() && state.service(serviceId).isEmpty()) {
+        followAgentless();
+        return 0;
+      }
+      if (instance != null) {
+        instance.watch.close();
+        instance = null;
+      }
       if (closed) {
         return 0;
       }
+      wasLocal = true;
       Optional<List<LocalCheck>> checks =
           serviceId.isEmpty() || state.service(serviceId).isPresent()
               ? Optional.of(state.checksOf(serviceId))
@@ -143,6 +168,35 @@ public final class LocalAliasSource implements AliasSource {
       List<LocalCheck> ofNode = serviceId.isEmpty() ? List.of() : state.checksOf("");
       report(checks, ofNode);
       return checks.map(List::size).orElse(0) + ofNode.size();
+    }
+
+    /// Before the first answer of the servers, a new alias check keeps its status. One whose local
+    /// service was removed turns critical, because they may not answer for a long time.
+    private void followAgentless() {
+      if (instance == null) {
+        instance = new AgentlessWatch();
+        if (wasLocal && !instance.isAnswered) {
+          changed.accept(Optional.empty());
+        }
+      }
+      if (instance.isAnswered) {
+        changed.accept(instance.checks);
+      }
+    }
+
+    /// Keeps the latest answer of the servers for the next [#run], so that only one thread reports.
+    private final class AgentlessWatch {
+      volatile Optional<List<Aliased>> checks = Optional.empty();
+      volatile boolean isAnswered;
+      final AliasWatch watch =
+          watchCatalog(
+              aliasId,
+              new Probe.Alias(AgentlessNode.NAME, serviceId),
+              found -> {
+                checks = found;
+                isAnswered = true;
+                update();
+              });
     }
 
     private void report(Optional<List<LocalCheck>> checks, List<LocalCheck> ofNode) {

@@ -83,6 +83,7 @@ class AliasPermissionsTest {
             CatalogCheckSource.of(agent.cluster, agent.time, Backoff.EVERY_SECOND),
             Optional.of(new Tokens()),
             () -> "",
+            false,
             agent.time);
     var _ = source.watch(alias, new Probe.Alias("", "db"), reported::add);
   }

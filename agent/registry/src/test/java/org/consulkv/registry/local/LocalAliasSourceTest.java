@@ -80,6 +80,7 @@ class LocalAliasSourceTest {
             CatalogCheckSource.of(agent.cluster, agent.time, Backoff.EVERY_SECOND),
             Optional.empty(),
             () -> "",
+            false,
             agent.time);
     Node other = new Node("", "other", "10.0.0.2", "dc1", null, null, Locality.NONE, 0, 0);
     Service db = Service.of("other", "db", "db", 5432);
@@ -147,6 +148,7 @@ class LocalAliasSourceTest {
             CatalogCheckSource.of(agent.cluster, agent.time, Backoff.EVERY_SECOND),
             Optional.empty(),
             () -> "",
+            false,
             agent.time);
     CheckDefinition alias = SimulatedAgent.checkOf("{\"CheckID\":\"a\",\"AliasNode\":\"other\"}");
     try (AliasSource.AliasWatch _ =

@@ -99,6 +99,7 @@ public final class SimulatedAgent {
                 CatalogCheckSource.of(cluster, time, Backoff.EVERY_SECOND),
                 Optional.empty(),
                 () -> "",
+                false,
                 time),
             state,
             () -> CheckTls.SYSTEM);

@@ -129,7 +129,8 @@ final class SimulatedProcess implements ClusterMembers {
             cluster.time,
             timers,
             cluster.randomSource,
-            new LocalAliasSource(state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", timers),
+            new LocalAliasSource(
+                state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", false, timers),
             state,
             () -> CheckTls.SYSTEM);
     registrations =

@@ -100,7 +100,8 @@ final class SimulatedAgent {
             network.time,
             timers,
             network.random,
-            new LocalAliasSource(state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", timers),
+            new LocalAliasSource(
+                state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", false, timers),
             state,
             () -> CheckTls.SYSTEM);
     registrations =

@@ -3,7 +3,7 @@ package org.consulkv.server.discovery.catalog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.text.FoldedName;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
@@ -14,7 +14,7 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
@@ -28,9 +28,14 @@ import org.consulkv.state.radix.WatchSet;
 public record AliasTarget(String node, String serviceId) implements Read<Optional<List<Check>>> {
   private static final int MAX_TEXT_CHARS = 16_384;
 
+  /// Like an agent's own services, agentless instances need no permission for their node.
   @Override
   public Permission permission(Context context) {
-    return AgentPermissions.toReadNode(node);
+    boolean isAgentless =
+        !serviceId.isEmpty()
+            && AgentlessNode.hasName(node)
+            && AgentlessNode.conflictingNode(context.snapshot()).isEmpty();
+    return isAgentless ? Permission.NONE : AgentPermissions.toReadNode(node);
   }
 
   /// The permission for the service depends on its stored name.
@@ -42,22 +47,30 @@ public record AliasTarget(String node, String serviceId) implements Read<Optiona
   @Override
   public Indexed<Optional<List<Check>>> evaluate(ReadContext context) {
     Snapshot state = context.snapshot();
-    var found = CatalogQueries.node(state, context.watches(), node);
-    var checks = CatalogQueries.nodeChecks(state, context.watches(), node);
-    var service =
-        state.first(CatalogTables.SERVICE_ID, new NodeScopedId(node, serviceId), WatchSet.NONE);
+    WatchSet watches = context.watches();
+    var service = state.first(CatalogTables.SERVICE_ID, new NodeScopedId(node, serviceId), watches);
     service.ifPresent(it ->
         AgentPermissions.toReadService(it.name()).concealingName().require(context.authorizer()));
-    boolean exists = serviceId.isEmpty() ? found.value().isPresent() : service.isPresent();
-    return state.indexed(
-        Math.max(found.index(), checks.index()),
-        exists ? Optional.of(worst(checks.value())) : Optional.empty());
+    boolean exists =
+        serviceId.isEmpty()
+            ? state.first(CatalogTables.NODE_NAME, node, watches).isPresent()
+            : service.isPresent();
+    long index =
+        Math.max(
+            state.lastIndex(CatalogTables.NODES),
+            Math.max(
+                state.lastIndex(CatalogTables.SERVICES), state.lastIndex(CatalogTables.CHECKS)));
+    return state.indexed(index, exists ? Optional.of(worst(state, watches)) : Optional.empty());
   }
 
-  private List<Check> worst(List<Check> checks) {
-    return checks.stream()
-        .filter(
-            check -> check.serviceId().isEmpty() || FoldedName.same(check.serviceId(), serviceId))
+  /// Reads only the checks of the target, because the virtual node has those of many instances.
+  private List<Check> worst(Snapshot state, WatchSet watches) {
+    return Stream.of("", serviceId)
+        .distinct()
+        .flatMap(id ->
+            state
+                .all(CatalogTables.CHECK_NODE_SERVICE, new NodeScopedId(node, id), watches)
+                .stream())
         .max(Comparator.comparingInt(AliasTarget::severity))
         .map(check ->
             Check.of(node, check.id(), Quoting.abbreviate(check.name(), MAX_TEXT_CHARS), "")
