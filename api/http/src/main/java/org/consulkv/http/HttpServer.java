@@ -352,7 +352,8 @@ public final class HttpServer implements AutoCloseable {
     WaitTimes waits =
         new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
     var changes = new LocalChanges(agent, mayBlock);
-    var registry = new RegistryChoice(agent.cluster(), agent.config().agentless().enabled());
+    var registry =
+        new RegistryChoice(agent.cluster(), agent.local(), agent.config().agentless().enabled());
     var agentless = new AgentlessRequests(agent, changes);
     new ServiceRoutes(
             agent.local(),

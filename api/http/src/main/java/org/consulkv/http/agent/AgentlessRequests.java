@@ -181,9 +181,9 @@ public final class AgentlessRequests {
   }
 
   /// Passes the instances that the caller may read to `then`, on the event loop.
-  void read(ApiRequest request, Instances read, Consumer<List<Instance>> then) {
-    request.follow(
-        explained(read(request, read, QueryOptions.DEFAULT)), found -> then.accept(found.value()));
+  void read(
+      ApiRequest request, Instances read, QueryOptions options, Consumer<List<Instance>> then) {
+    request.follow(explained(read(request, read, options)), found -> then.accept(found.value()));
   }
 
   /// Cancelling ends a blocking query.

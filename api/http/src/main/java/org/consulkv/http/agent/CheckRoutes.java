@@ -77,7 +77,8 @@ public final class CheckRoutes {
                 .at("/v1/agent/checks")
                 .on("GET", Guard.FILTERED, this::checks)
                 .describe("listLocalChecks", "List the agent's health checks", ApiType.CHECK.map())
-                .takes(Parameter.FILTER),
+                .takes(Parameter.FILTER)
+                .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/check/register")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.check(this::register))
@@ -129,13 +130,16 @@ public final class CheckRoutes {
   }
 
   private void checks(ApiRequest request) {
-    registry.choose(
+    registry.chooseForList(
         request,
-        () -> false,
+        !state.isEmpty(),
         () -> list(request, localChecks(request)),
-        () ->
+        options ->
             agentless.read(
-                request, Instances.ALL, found -> list(request, withLocalChecks(request, found))));
+                request,
+                Instances.ALL,
+                options,
+                found -> list(request, withLocalChecks(request, found))));
   }
 
   private List<Check> withLocalChecks(ApiRequest request, List<Instance> found) {

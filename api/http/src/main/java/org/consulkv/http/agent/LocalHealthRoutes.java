@@ -20,6 +20,7 @@ import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 
@@ -62,6 +63,7 @@ public final class LocalHealthRoutes {
                 ApiType.LOCAL_HEALTH.list(),
                 ApiType.TEXT)
             .takes(Parameter.FORMAT_HEALTH)
+            .documentsHeader("X-Consul-Warning")
             .documentsStatus(404, 429, 503));
   }
 
@@ -79,6 +81,7 @@ public final class LocalHealthRoutes {
             agentless.read(
                 request,
                 new Instances(id, ""),
+                QueryOptions.DEFAULT,
                 found -> respond(request, id, healthOf(found).findFirst())));
   }
 
@@ -126,14 +129,15 @@ public final class LocalHealthRoutes {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing service Name");
     }
     List<LocalHealth> local = LocalHealth.named(state, name);
-    registry.choose(
+    registry.chooseForList(
         request,
-        () -> false,
+        !local.isEmpty(),
         () -> respond(request, name, local),
-        () ->
+        options ->
             agentless.read(
                 request,
                 new Instances("", name),
+                options,
                 found ->
                     respond(
                         request,

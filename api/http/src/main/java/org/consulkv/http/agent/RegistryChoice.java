@@ -3,7 +3,9 @@ package org.consulkv.http.agent;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,6 +14,7 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.registry.local.LocalState;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RpcErrors;
@@ -37,6 +40,7 @@ import org.consulkv.state.StateVersion;
 /// | missing | on | the local state if that has the ID, otherwise agentless instances |
 ///
 /// An outage never makes a request local: behind a load balancer, that would be a random agent.
+/// Only [lists][#chooseForList] fall back to their local part.
 ///
 /// Threading: thread-safe.
 public final class RegistryChoice {
@@ -45,14 +49,19 @@ public final class RegistryChoice {
       ". Behind a load balancer, set agentless { enabled = true } on all its agents; for an"
           + " instance that was registered with ?agentless, add that parameter";
 
+  /// Two such waits are shorter than the 2 s after which HAProxy's checks time out by default.
+  private static final long SERVER_WAIT_MILLIS = 800;
+
   private final Cluster cluster;
+  private final LocalState state;
   private final boolean enabled;
 
   /// Whether the setting has taken effect, which is final.
   private volatile boolean inEffect;
 
   /// @param enabled `agentless.enabled`
-  public RegistryChoice(Cluster cluster, boolean enabled) {
+  public RegistryChoice(Cluster cluster, LocalState state, boolean enabled) {
+    this.state = state;
     this.cluster = cluster;
     this.enabled = enabled;
   }
@@ -95,8 +104,58 @@ public final class RegistryChoice {
     }
   }
 
+  /// As [#choose], for a list of local and agentless entries. Local ones must not depend on the
+  /// servers. So if there are any, the agentless part is read stale without a leader, and left out
+  /// without a server. A short call finds that out first, because a long list may take any time.
+  ///
+  /// @param merged reads the agentless entries with these options, and adds the local ones
+  void chooseForList(
+      ApiRequest request, boolean hasLocal, Runnable local, Consumer<QueryOptions> merged) {
+    if (!enabled || !hasLocal || request.query().has(Parameter.AGENTLESS)) {
+      choose(request, () -> false, local, () -> merged.accept(QueryOptions.DEFAULT));
+      return;
+    }
+    Consumer<QueryOptions> list =
+        options -> {
+          if (inEffect) {
+            merged.accept(options);
+          } else {
+            local.run();
+          }
+        };
+    request.follow(
+        isAnswered(QueryOptions.DEFAULT),
+        byLeader -> {
+          if (byLeader) {
+            list.accept(QueryOptions.DEFAULT);
+          } else {
+            listWithoutLeader(request, local, () -> list.accept(QueryOptions.STALE));
+          }
+        });
+  }
+
+  private void listWithoutLeader(ApiRequest request, Runnable local, Runnable stale) {
+    request.follow(
+        isAnswered(QueryOptions.STALE),
+        byServer -> {
+          request.warn(
+              byServer
+                  ? "Agentless instances may be stale, because no leader has answered"
+                  : "Agentless instances are missing, because no server has answered");
+          (byServer ? stale : local).run();
+        });
+  }
+
+  /// Whether the servers answer a read with these options at once. Updates [#inEffect].
+  private CompletableFuture<Boolean> isAnswered(QueryOptions options) {
+    return isSupported(CallOptions.of("", options).withoutHolding())
+        .handle((_, failure) -> failure == null)
+        .completeOnTimeout(false, SERVER_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
   /// Runs a local registration if the caller may write the agentless instances that have its IDs.
-  /// With the setting, it takes their heartbeats. Any server answers, also without a leader.
+  /// With the setting, it takes their heartbeats. Any server answers, also without a leader. An ID
+  /// that is local already takes nothing more, and needs no server.
   ///
   /// @param needed the permission for the local state, which is checked first
   void registerLocally(
@@ -114,13 +173,14 @@ public final class RegistryChoice {
     CallOptions options =
         CallOptions.of(request.effectiveToken(), QueryOptions.STALE).withoutHolding();
     CompletableFuture<?> permitted = CompletableFuture.completedFuture(null);
-    for (String id : serviceIds) {
+    for (String id : serviceIds.stream().filter(it -> state.service(it).isEmpty()).toList()) {
       permitted =
           permitted
               .thenCompose(_ -> cluster.read(new Instances(id, ""), options))
               .thenAccept(found -> found.value().forEach(it -> caller.require(toWrite(it))));
     }
-    for (CheckDefinition check : checks) {
+    for (CheckDefinition check :
+        checks.stream().filter(it -> state.check(it.id()).isEmpty()).toList()) {
       // This read needs the permission to write a check of any type.
       permitted =
           permitted.thenCompose(_ -> cluster.read(new TtlRegistration(check.id()), options));

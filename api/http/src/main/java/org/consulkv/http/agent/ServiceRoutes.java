@@ -72,7 +72,8 @@ public final class ServiceRoutes {
                 .at("/v1/agent/services")
                 .on("GET", Guard.FILTERED, this::services)
                 .describe("listLocalServices", "List the agent's services", ApiType.SERVICE.map())
-                .takes(Parameter.FILTER),
+                .takes(Parameter.FILTER)
+                .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/service/{id}")
                 .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, this::service)
@@ -105,14 +106,15 @@ public final class ServiceRoutes {
   }
 
   private void services(ApiRequest request) {
-    registry.choose(
+    registry.chooseForList(
         request,
-        () -> false,
+        !state.isEmpty(),
         () -> list(request, localServices(request)),
-        () ->
+        options ->
             agentless.read(
                 request,
                 Instances.ALL,
+                options,
                 found ->
                     list(
                         request,

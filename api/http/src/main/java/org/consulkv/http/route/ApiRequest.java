@@ -57,6 +57,7 @@ public final class ApiRequest implements Admission {
   private long startNanos;
   private List<String> ignoredParameters = List.of();
   private boolean agentless;
+  private String warning = "";
 
   /// Null until the request is passed to the gateway.
   private @Nullable Envelope envelope;
@@ -517,7 +518,15 @@ public final class ApiRequest implements Admission {
   /// A response with the headers that all endpoints share.
   public Response reply(int status) {
     Response reply = api.reply(status, settings()).reportsWrite(isWrite()).sentTo(callerId());
+    if (!warning.isEmpty()) {
+      reply.header(Headers.WARNING, warning);
+    }
     return agentless ? reply.header(Headers.AGENTLESS, "true") : reply;
+  }
+
+  /// Adds [Headers#WARNING] to the [#reply].
+  public void warn(String text) {
+    warning = text;
   }
 
   /// Adds [Headers#AGENTLESS] to the response, also to an error.
