@@ -2,6 +2,7 @@ package org.consulkv.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntBiFunction;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
@@ -26,6 +27,7 @@ public final class Table<T> {
   private ToIntFunction<T> rowBytes = this::estimate;
   private ToLongBiFunction<T, RowHasher> hash = this::hashEncoded;
   private boolean holdsValues;
+  private boolean hasOrderedChanges;
 
   private Table(
       int number, MessageCodec<T> codec, ToLongFunction<T> indexOf, List<Index<T, ?>> indexes) {
@@ -71,6 +73,21 @@ public final class Table<T> {
     return this;
   }
 
+  /// Adds the memory that a row needs for a moment when a command changes or visits it together
+  /// with any number of others. Readers keep the old rows until such a command ends, and it often
+  /// cannot be refused, so this memory is counted from the start.
+  ///
+  /// @param bytes receives a row and its size without this addition
+  public Table<T> withCascadeBytes(ToIntBiFunction<T, Integer> bytes) {
+    ToIntFunction<T> stored = rowBytes;
+    rowBytes =
+        row -> {
+          int storedBytes = stored.applyAsInt(row);
+          return storedBytes + bytes.applyAsInt(row, storedBytes);
+        };
+    return this;
+  }
+
   /// Sets a hash that is faster than that of the encoded row, for rows that change often. It must
   /// depend on every component.
   public Table<T> withHash(ToLongBiFunction<T, RowHasher> fasterHash) {
@@ -94,6 +111,18 @@ public final class Table<T> {
 
   boolean holdsValues() {
     return holdsValues;
+  }
+
+  /// Marks a table whose changes somebody reads one by one and in order, as the history does with
+  /// those of keys. Each takes memory until it is published, so a command must not change a row of
+  /// it more often than its own length allows. See [Transaction] for the other tables.
+  public Table<T> withOrderedChanges() {
+    hasOrderedChanges = true;
+    return this;
+  }
+
+  boolean hasOrderedChanges() {
+    return hasOrderedChanges;
   }
 
   public String name() {

@@ -3,6 +3,7 @@ package org.consulkv.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RadixTxn;
@@ -104,6 +105,34 @@ final class TableEdit<T> {
       Bytes treeKey = table.indexes().get(i).treeKey(row, primaryKey);
       if (treeKey != null) {
         edits.get(i).remove(treeKey);
+      }
+    }
+  }
+
+  /// Whether the transaction has to list each change. If not, [#unlistedChanges] finds them.
+  boolean isListed() {
+    return edits.getFirst().lastListed() == null;
+  }
+
+  void stopListing() {
+    edits.forEach(RadixTxn::stopListing);
+  }
+
+  /// Reports one change for each row that differs from what it was at [#stopListing].
+  void unlistedChanges(long index, Consumer<Change> consumer) {
+    RadixTree<T> before = edits.getFirst().lastListed();
+    if (before == null) {
+      return;
+    }
+    RadixTree<T> after = current(0);
+    for (T row : before.without(after)) {
+      Bytes key = table.primaryKey(row);
+      consumer.accept(new Change(index, table, key, row, after.get(key, WatchSet.NONE)));
+    }
+    for (T row : after.without(before)) {
+      Bytes key = table.primaryKey(row);
+      if (before.get(key, WatchSet.NONE) == null) {
+        consumer.accept(new Change(index, table, key, null, row));
       }
     }
   }

@@ -16,8 +16,27 @@ import org.jspecify.annotations.Nullable;
 /// The changes of all commands in one log entry, which become visible together. Each command has
 /// its own index.
 ///
+/// **Memory.** Publishing needs the changes, for watches, observers and the checksum. A list of
+/// them would grow with the work of a command, and keep every row that the command has written and
+/// dropped again, such as 70,000 rows of an activity log that has room for 10,000. So the list has
+/// a limit. Beyond it, a table remembers its present trees, and its further changes are found by
+/// comparing these with the final ones. A command then needs only the new versions of the rows that
+/// it leaves behind, and one entry for each change of a table [with
+/// order][Table#withOrderedChanges]. The size of a row must include both (`ApplyMemoryTest`).
+///
 /// Threading: confined to the apply thread.
 public final class Transaction extends StateView {
+  /// The limit of the listed changes of tables without order: about 4,000 with short keys.
+  private static final int MAX_LISTED_BYTES = 1 << 20;
+
+  /// An estimate for a change and the row that it keeps, without their keys.
+  private static final int CHANGE_BYTES = 256;
+
+  /// A row may be in several indexes, each with a longer key.
+  private static final int KEY_COPIES = 8;
+
+  private static final int MAX_CHANGES = 16_384;
+
   private final Snapshot base;
   private final RowHasher hasher;
 
@@ -26,6 +45,9 @@ public final class Transaction extends StateView {
 
   /// The position of the current command's first change.
   private int commandStart;
+
+  /// Counts against [#MAX_LISTED_BYTES]. A rollback does not reduce it.
+  private long listedBytes;
 
   private @Nullable Object scratch;
   private @Nullable Reservation reservation;
@@ -154,7 +176,16 @@ public final class Transaction extends StateView {
     if (reservation == null || !reservation.contains(change.table(), change.key())) {
       edit.lastIndex = index;
     }
+    if (!edit.isListed()) {
+      return;
+    }
     changes.add(change);
+    if (!change.table().hasOrderedChanges()) {
+      listedBytes += CHANGE_BYTES + (long) KEY_COPIES * change.key().length();
+      if (listedBytes > MAX_LISTED_BYTES) {
+        edit.stopListing();
+      }
+    }
   }
 
   /// Makes the state provisional from this transaction on.
@@ -186,7 +217,9 @@ public final class Transaction extends StateView {
     if (!rows.iterator().hasNext()) {
       return false;
     }
-    changes.add(new RemovedTree<>(index, table, prefix, rows));
+    if (edit.isListed()) {
+      changes.add(new RemovedTree<>(index, table, prefix, rows));
+    }
     edit.lastIndex = index;
     return true;
   }
@@ -196,12 +229,14 @@ public final class Transaction extends StateView {
   /// @param byRow decides for the rows of each removed tree whether they are listed, or reported as
   ///   [one change][Change#isTree]
   public <T> Iterable<Change> changesOfCommand(Table<T> table, Predicate<Iterable<T>> byRow) {
+    Invariant.check(table.hasOrderedChanges(), "the changes of %s have no order", table);
     return changes.since(commandStart, table, byRow);
   }
 
-  /// The number of single changes that are kept until the commit.
-  public int pendingChanges() {
-    return changes.size();
+  /// Whether it must be published before the next command. The memory of a log entry is then that
+  /// of its largest command, not that of all, and changes that are not listed belong to the last.
+  public boolean isFull() {
+    return changes.size() > MAX_CHANGES || listedBytes > MAX_LISTED_BYTES;
   }
 
   @Override
@@ -283,13 +318,22 @@ public final class Transaction extends StateView {
   /// state.
   long bytesDifference() {
     long[] bytes = {loadedBytes};
-    changes.forEach(change -> bytes[0] += change.addedBytes());
+    eachChange(change -> bytes[0] += change.addedBytes());
     return bytes[0];
   }
 
-  /// Passes each change to the consumer, in order.
+  /// Passes each change to the consumer, in order. In a table without
+  /// [order][Table#withOrderedChanges], the changes that a large command has made to one row may be
+  /// combined, and come last.
   public void eachChange(Consumer<Change> consumer) {
     changes.forEach(consumer);
+    if (listedBytes > MAX_LISTED_BYTES) {
+      for (TableEdit<?> edit : tables) {
+        if (edit != null) {
+          edit.unlistedChanges(index, consumer);
+        }
+      }
+    }
   }
 
   /// Leaves the rows of large removed trees out of [#eachChange], [#bytesDifference] and
@@ -310,7 +354,7 @@ public final class Transaction extends StateView {
         sum[0] += hash(t, edit.lastIndex) - (replaced ? 0 : hash(t, base.state(t).lastIndex));
       }
     }
-    changes.forEach(change -> sum[0] += change.hashDifference(hasher));
+    eachChange(change -> sum[0] += change.hashDifference(hasher));
     return sum[0];
   }
 

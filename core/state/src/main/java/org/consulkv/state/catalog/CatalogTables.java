@@ -77,14 +77,15 @@ public final class CatalogTables {
 
   public static final Table<Check> CHECKS =
       Table.of(
-          7,
-          CatalogCodec.CHECK,
-          Check::modifyIndex,
-          CHECK_ID,
-          CHECK_SERVICE,
-          CHECK_NODE_SERVICE,
-          CHECK_STATUS,
-          CHECK_SESSION);
+              7,
+              CatalogCodec.CHECK,
+              Check::modifyIndex,
+              CHECK_ID,
+              CHECK_SERVICE,
+              CHECK_NODE_SERVICE,
+              CHECK_STATUS,
+              CHECK_SESSION)
+          .withCascadeBytes(CatalogTables::rewriteBytes);
 
   /// Name of the row with the index at which any service last lost its last instance.
   public static final String LAST_INSTANCE_REMOVED = "";
@@ -94,4 +95,10 @@ public final class CatalogTables {
 
   public static final Table<ServiceChange> SERVICE_CHANGES =
       Table.of(8, CatalogCodec.SERVICE_CHANGE, ServiceChange::index, CHANGE_SERVICE);
+
+  /// The start or end of a session rewrites all checks that follow it, and their histories, which
+  /// are smaller.
+  private static int rewriteBytes(Check check, int storedBytes) {
+    return check.sessionName().isPresent() ? storedBytes + storedBytes / 2 : 0;
+  }
 }

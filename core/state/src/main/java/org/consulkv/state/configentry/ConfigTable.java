@@ -12,6 +12,12 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 
 /// The configuration entries.
 public final class ConfigTable {
+  /// The name and its key, in which a character takes up to two and three bytes.
+  private static final int NAME_COPIES = 5;
+
+  /// A change of one entry lists all others, to validate their chains.
+  private static final int VALIDATION_BYTES = 96;
+
   private ConfigTable() {}
 
   static final Index<ConfigEntry, ConfigEntry.Key> ID =
@@ -19,7 +25,8 @@ public final class ConfigTable {
 
   public static final Table<ConfigEntry> TABLE =
       Table.of(12, ConfigEntryCodec.CONFIG_ENTRY, ConfigEntry::modifyIndex, ID)
-          .withRowBytes(entry -> bytes(entry.data()));
+          .withRowBytes(entry -> NAME_COPIES * entry.name().length() + bytes(entry.data()))
+          .withCascadeBytes((_, _) -> VALIDATION_BYTES);
 
   /// Approximate memory of a value.
   private static int bytes(ConfigValue value) {

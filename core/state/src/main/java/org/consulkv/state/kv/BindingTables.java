@@ -62,7 +62,8 @@ public final class BindingTables {
           Key::encoded);
 
   public static final Table<BoundKey> BINDINGS =
-      Table.of(29, KvCodec.BOUND_KEY, BoundKey::index, ID, OWN_CHECK, TTL_CHECK, DELETE_AFTER);
+      Table.of(29, KvCodec.BOUND_KEY, BoundKey::index, ID, OWN_CHECK, TTL_CHECK, DELETE_AFTER)
+          .withOrderedChanges();
 
   public static final Index<OwnStatus, Key> STATUS_ID =
       Index.unique("id", OwnStatus::key, Key::encoded);

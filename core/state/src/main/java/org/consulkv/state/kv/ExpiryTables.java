@@ -31,7 +31,8 @@ public final class ExpiryTables {
 
   public static final Table<Deadline> DEADLINES =
       Table.of(21, KvCodec.DEADLINE, Deadline::index, ID, DUE)
-          .withRowBytes(row -> 64 + 2 * row.key().encoded().length());
+          .withRowBytes(row -> 64 + 2 * row.key().encoded().length())
+          .withOrderedChanges();
 
   static final Index<LoggedClock, Bytes> SINGLETON =
       Index.unique("only", _ -> Bytes.EMPTY, bytes -> bytes);

@@ -5,9 +5,8 @@ import org.consulkv.state.Table;
 
 /// The fencing numbers of locked keys.
 public final class FenceTable {
-  /// The memory that releasing a lock needs for a moment. It is counted from the start, because a
-  /// session releases all its locks in one command, which cannot be refused.
-  private static final int RELEASE_BYTES = 384;
+  /// The new entry or the tombstone that the end of the session writes, and its change.
+  private static final int RELEASE_BYTES = 336;
 
   private FenceTable() {}
 
@@ -18,5 +17,7 @@ public final class FenceTable {
 
   public static final Table<Fence> TABLE =
       Table.of(23, KvCodec.FENCE, Fence::index, ID)
-          .withRowBytes(row -> RELEASE_BYTES + row.key().encoded().length());
+          .withRowBytes(row -> row.key().encoded().length())
+          // The index of keys by session has a copy of the key, which the entry does not count.
+          .withCascadeBytes((row, _) -> RELEASE_BYTES + row.key().encoded().length());
 }

@@ -12,11 +12,31 @@ import org.consulkv.state.session.SessionId;
 public final class KvTable {
   private KvTable() {}
 
-  /// Records a deletion, so that blocking queries on a prefix of the deleted keys return.
+  /// Records a deletion, so that blocking queries on a prefix of the deleted keys return. Like a
+  /// [KvEntry], it holds its key without wrappers.
   ///
-  /// @param start the deleted key, or the prefix of all keys that were deleted together
+  /// @param startBytes the deleted key, or the prefix of all keys that were deleted together
   /// @param index the index of the deletion
-  public record Tombstone(Key start, long index) {}
+  @SuppressWarnings("ArrayRecordComponent") // the array never changes, and is compared by content
+  public record Tombstone(byte[] startBytes, long index) {
+    public Tombstone(Key start, long index) {
+      this(start.encoded().shared(), index);
+    }
+
+    public Key start() {
+      return new Key(Bytes.owning(startBytes));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Tombstone that && index == that.index && start().equals(that.start());
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * start().hashCode() + Long.hashCode(index);
+    }
+  }
 
   /// The greatest index of a tombstone that was removed.
   public record Reaped(long upToIndex) {}
@@ -31,7 +51,8 @@ public final class KvTable {
       Table.of(0, KvCodec.KV_ENTRY, KvEntry::modifyIndex, ID, SESSION)
           .withRowBytes(KvTable::bytes)
           .withHash(KvTable::hash)
-          .withValues();
+          .withValues()
+          .withOrderedChanges();
 
   static final Index<Tombstone, Key> TOMBSTONE_ID =
       Index.unique("id", Tombstone::start, Key::encoded);
@@ -41,7 +62,7 @@ public final class KvTable {
 
   public static final Table<Tombstone> TOMBSTONES =
       Table.of(1, KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX)
-          .withRowBytes(tombstone -> tombstoneBytes(tombstone.start().encoded().length()));
+          .withRowBytes(tombstone -> tombstoneBytes(tombstone.startBytes.length));
 
   static final Index<Reaped, Bytes> SINGLETON =
       Index.unique("only", reaped -> Bytes.EMPTY, bytes -> bytes);

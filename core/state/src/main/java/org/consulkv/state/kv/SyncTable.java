@@ -10,6 +10,9 @@ import org.consulkv.state.radix.WatchSet;
 
 /// The staged parts of at most one sync.
 public final class SyncTable {
+  /// The commit holds the change and the new entry of each edit while it still has the edit.
+  private static final int COMMIT_BYTES = 96;
+
   private SyncTable() {}
 
   record Part(long upload, long sequence, List<Edit> edits, long index) {
@@ -21,7 +24,9 @@ public final class SyncTable {
   static final Index<Part, Long> ID = Index.unique("id", Part::sequence, Index::numberKey);
 
   public static final Table<Part> TABLE =
-      Table.of(32, KvCodec.PART, Part::index, ID).withRowBytes(part -> Edit.bytes(part.edits()));
+      Table.of(32, KvCodec.PART, Part::index, ID)
+          .withRowBytes(part -> Edit.bytes(part.edits()))
+          .withCascadeBytes((part, _) -> COMMIT_BYTES * part.edits().size());
 
   /// The number of the sync that has staged parts; empty if there is none.
   public static Optional<Long> upload(StateView view, WatchSet watches) {

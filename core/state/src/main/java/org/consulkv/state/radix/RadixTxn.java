@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// - Every key that was created is in `created`, unless the tree was cleared. In that case all
 ///   watches of missing keys fire.
 ///
+/// The last two hold until [#stopListing]. Later changes are found by comparing the tree of that
+/// moment with the committed one, so a key that comes and goes in between leaves nothing behind.
+///
 /// **Why this is correct.** By the first invariant, readers need no lock, and a rollback only has
 /// to restore the root and truncate the three lists, which otherwise only grow. By the other two,
 /// [#fireWatches] reaches every watch whose part of the tree has changed. It must run after the new
@@ -57,6 +60,9 @@ public final class RadixTxn<V> {
   private final List<byte[]> created = new ArrayList<>();
   private boolean cleared;
 
+  /// The tree at [#stopListing]; null while changes are added to the lists.
+  private @Nullable RadixTree<V> lastListed;
+
   RadixTxn(RadixTree<V> tree) {
     missing = tree.missing;
     indexOf = tree.indexOf;
@@ -69,12 +75,14 @@ public final class RadixTxn<V> {
     private final int replacedNodes;
     private final int removedSubtrees;
     private final int created;
+    private final @Nullable RadixTree<V> lastListed;
 
     private Savepoint(RadixTxn<V> txn) {
       root = txn.root;
       replacedNodes = txn.replacedNodes.size();
       removedSubtrees = txn.removedSubtrees.size();
       created = txn.created.size();
+      lastListed = txn.lastListed;
     }
   }
 
@@ -163,7 +171,7 @@ public final class RadixTxn<V> {
       return List.of();
     }
     Iterable<V> removed = () -> new TreeScan<V>(top).iterator();
-    removedSubtrees.add(top);
+    list(removedSubtrees, top);
     if (prefix.length == 0) {
       root = InnerNode.empty(EMPTY, 0, token, 0);
       return removed;
@@ -187,9 +195,21 @@ public final class RadixTxn<V> {
     }
   }
 
+  /// Keeps no memory for further changes, except that of the new version of the tree.
+  public void stopListing() {
+    Invariant.check(lastListed == null, "the changes are not listed already");
+    lastListed = commit();
+  }
+
+  /// The tree at [#stopListing]; null before, and again after [#clear] or a rollback to before it.
+  public @Nullable RadixTree<V> lastListed() {
+    return lastListed;
+  }
+
   public void clear() {
     cleared = true;
-    removedSubtrees.add(root);
+    removedSubtrees.add(lastListed == null ? root : lastListed.root);
+    lastListed = null;
     root = InnerNode.empty(EMPTY, 0, token, 0);
   }
 
@@ -210,6 +230,7 @@ public final class RadixTxn<V> {
     Invariant.check(to.replacedNodes <= replacedNodes.size(), "the savepoint was rolled back");
     token = new Object();
     root = to.root;
+    lastListed = to.lastListed;
     replacedNodes.subList(to.replacedNodes, replacedNodes.size()).clear();
     removedSubtrees.subList(to.removedSubtrees, removedSubtrees.size()).clear();
     created.subList(to.created, created.size()).clear();
@@ -225,7 +246,8 @@ public final class RadixTxn<V> {
   /// Fires the watches of everything that changed. Call it once, after the committed tree is
   /// visible.
   ///
-  /// @param forTrees fires the watches in removed subtrees, which visits all their nodes
+  /// @param forTrees fires the watches in removed subtrees, which visits all their nodes, and those
+  ///   of changes that are not listed
   public void fireWatches(RadixTree<V> committed, Executor forTrees) {
     missing.publish(committed);
     for (WatchableNode node : replacedNodes) {
@@ -240,6 +262,17 @@ public final class RadixTxn<V> {
       for (byte[] key : created) {
         missing.fireCreated(Bytes.owning(key));
       }
+    }
+    RadixTree<V> from = lastListed;
+    if (from != null) {
+      forTrees.execute(from.without(committed)::fireWatches);
+      committed
+          .without(from)
+          .forEachKey(key -> {
+            if (from.leaf(key.shared()) == null) {
+              missing.fireCreated(key);
+            }
+          });
     }
   }
 
@@ -260,13 +293,19 @@ public final class RadixTxn<V> {
   /// Returns null: a created key has no previous value.
   private @Nullable V recordCreated(byte[] key) {
     if (!cleared) {
-      created.add(key);
+      list(created, key);
     }
     return null;
   }
 
+  private <T> void list(List<T> changes, T change) {
+    if (lastListed == null) {
+      changes.add(change);
+    }
+  }
+
   private V recordReplaced(LeafNode<V> leaf) {
-    replacedNodes.add(leaf);
+    list(replacedNodes, leaf);
     return leaf.value;
   }
 
@@ -280,7 +319,7 @@ public final class RadixTxn<V> {
     if (node.ownedBy(token)) {
       return node;
     }
-    replacedNodes.add(node);
+    list(replacedNodes, node);
     return node.copy(token);
   }
 

@@ -6,6 +6,8 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,16 @@ public final class TreeDifference<V> implements Iterable<V> {
         return value;
       }
     };
+  }
+
+  /// Passes the keys of the leaves to the action, in no particular order.
+  void forEachKey(Consumer<Bytes> action) {
+    Deque<WatchableNode> open = start();
+    for (WatchableNode node = next(open); node != null; node = next(open)) {
+      if (node instanceof LeafNode<?> leaf) {
+        action.accept(Bytes.owning(leaf.key));
+      }
+    }
   }
 
   /// Fires the watches of the nodes, after the other version has replaced this one.

@@ -4,6 +4,9 @@ import org.consulkv.state.Index;
 import org.consulkv.state.Table;
 
 public final class SessionTable {
+  /// What a command remembers of each session that it ends, beside a copy of its name.
+  private static final int END_BYTES = 192;
+
   private SessionTable() {}
 
   public static final Index<Session, SessionId> ID =
@@ -14,5 +17,7 @@ public final class SessionTable {
       Index.shared("node", Session::node, Index::nameKey);
 
   public static final Table<Session> TABLE =
-      Table.of(3, SessionCodec.SESSION, Session::modifyIndex, ID, NODE);
+      Table.of(3, SessionCodec.SESSION, Session::modifyIndex, ID, NODE)
+          .withOrderedChanges()
+          .withCascadeBytes((row, _) -> END_BYTES + 2 * row.name().length());
 }

@@ -84,6 +84,11 @@ public final class CommandCodec {
 
   private CommandCodec() {}
 
+  /// The types of all commands that the log can hold.
+  static List<Class<? extends Command>> types() {
+    return Kinds.ALL.stream().<Class<? extends Command>>map(MessageCodec::type).toList();
+  }
+
   private static MessageCodec<? extends Command> kindOf(Command command) {
     MessageCodec<? extends Command> kind = Kinds.BY_TYPE.get(command.getClass());
     if (kind == null) {

@@ -49,10 +49,6 @@ public final class Store implements StateMachine<Outcome> {
 
   private static final long DEFAULT_CHANGE_LIMIT_BYTES = 16L << 20;
 
-  /// The commands of a log entry are published together until they have made this many changes. So
-  /// the memory of an entry is that of its largest command, not that of all.
-  private static final int MAX_PENDING_CHANGES = 16_384;
-
   /// A command counts as large if it may change more keys than this part of the change log holds.
   private static final int LARGE_COMMAND_DIVISOR = 4;
 
@@ -170,7 +166,7 @@ public final class Store implements StateMachine<Outcome> {
     return database.checksums();
   }
 
-  /// Sets the observer of changes. It is called for each change, in order, on the apply thread,
+  /// Sets the observer of changes. It is called with [Transaction#eachChange] on the apply thread,
   /// just before the change becomes visible; not for the changes of a restore. It must return
   /// quickly.
   public void observe(Consumer<Change> changeObserver) {
@@ -229,7 +225,7 @@ public final class Store implements StateMachine<Outcome> {
         continue;
       }
       LoggedCommand next = LoggedCommand.decode(encoded, texts);
-      if (txn.pendingChanges() > MAX_PENDING_CHANGES) {
+      if (txn.isFull()) {
         publish(txn);
         txn = database.begin();
       }

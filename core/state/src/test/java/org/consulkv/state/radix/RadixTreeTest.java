@@ -223,6 +223,9 @@ class RadixTreeTest {
   }
 
   private void step(Gen gen, RadixTxn<Long> txn) {
+    if (txn.lastListed() == null && gen.onceIn(4)) {
+      txn.stopListing();
+    }
     switch (gen.below(8)) {
       case 0 -> {
         Bytes prefix = key(gen);
