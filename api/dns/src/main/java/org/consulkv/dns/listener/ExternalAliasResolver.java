@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consulkv.base.time.Durations;
 import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.answer.LookupRequest;
 import org.consulkv.dns.answer.SharedAnswers;
@@ -57,7 +58,9 @@ final class ExternalAliasResolver {
     boolean mayWait = waiting.tryReserve(caller, slots);
     DnsConfig config = request.config();
     long limitNanos =
-        mayWait ? config.recursorTimeout().multipliedBy(config.recursors().size()).toNanos() : 0;
+        mayWait
+            ? Durations.multiply(config.recursorTimeout(), config.recursors().size()).toNanos()
+            : 0;
     Consumer<List<RecordGroup>> finish =
         choices -> {
           if (mayWait) {
