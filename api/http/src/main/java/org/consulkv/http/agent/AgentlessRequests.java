@@ -147,8 +147,13 @@ public final class AgentlessRequests {
     if (Presences.isRequestedBy(request)) {
       request.markAgentless();
       presences.open(request, new CheckTarget(id, registrant), "", beat);
+    } else if (request.isAbandoned() && registrant != 0 && status != CheckStatus.CRITICAL) {
+      // Our clients never half-close. This one has timed out, and may since have reported a
+      // failure.
+      throw ApiRequest.badRequest("the client has closed its connection");
     } else {
-      execute(request, new AgentlessOperations.Heartbeat(id, "", beat, registrant), request::ok);
+      Beat sent = request.isAbandoned() ? beat.asAbandoned() : beat;
+      execute(request, new AgentlessOperations.Heartbeat(id, "", sent, registrant), request::ok);
     }
   }
 

@@ -28,6 +28,7 @@ import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
+import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.filter.Filter;
@@ -255,11 +256,14 @@ public final class CheckRoutes {
 
   private void heartbeat(ApiRequest request, CheckStatus status, String output) {
     String id = request.restText();
-    registry.choose(
-        request,
-        () -> state.check(id).isPresent(),
-        () -> localHeartbeat(request, id, status, output),
-        () -> agentless.heartbeat(request, id, status, output));
+    request.follow(
+        request.detectAbandonment(),
+        _ ->
+            registry.choose(
+                request,
+                () -> state.check(id).isPresent(),
+                () -> localHeartbeat(request, id, status, output),
+                () -> agentless.heartbeat(request, id, status, output)));
   }
 
   private void localHeartbeat(ApiRequest request, String id, CheckStatus status, String output) {
@@ -293,6 +297,11 @@ public final class CheckRoutes {
     Check before = authorize(request, id);
     long registrant = RegistrantHeader.of(request).id();
     registrations.requireHolder(before.serviceId(), registrant); // before its token is kept
+    if (request.isAbandoned()) {
+      Beat.of(status.text(), output)
+          .asAbandoned()
+          .requireNoRevival(before.status(), before.output());
+    }
     boolean hasNewToken = state.heartbeatAuthorized(before, request.token());
     if (!registrations.heartbeat(id, status, output, registrant)) {
       throw new ApiException(

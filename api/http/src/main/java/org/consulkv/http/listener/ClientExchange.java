@@ -119,6 +119,11 @@ final class ClientExchange implements Exchange {
   }
 
   @Override
+  public boolean hasClientLeft() {
+    return connection.hasClientLeft();
+  }
+
+  @Override
   public boolean isShortOfConnections() {
     return connection.listener().isCrowded(connection.socket());
   }

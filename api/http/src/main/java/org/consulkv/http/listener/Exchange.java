@@ -44,6 +44,12 @@ public interface Exchange {
     return false;
   }
 
+  /// Whether the client has closed or half-closed the connection, or has reset the stream, as far
+  /// as the event loop has read.
+  default boolean hasClientLeft() {
+    return false;
+  }
+
   /// The event loop that handles this request.
   EventLoop loop();
 

@@ -28,6 +28,11 @@ interface ExchangeChannel {
   /// Whether the client is still there, and the exchange has not ended.
   boolean awaitsResponse(ClientExchange exchange);
 
+  /// As [Exchange#hasClientLeft].
+  default boolean hasClientLeft() {
+    return !channel().isActive();
+  }
+
   /// Sends a response whose body is in memory, and ends the exchange.
   void respond(ClientExchange exchange, Response reply);
 

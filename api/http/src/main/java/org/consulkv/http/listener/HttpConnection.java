@@ -287,6 +287,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     return exchange == current && channel.isActive();
   }
 
+  @Override
+  public boolean hasClientLeft() {
+    return inputEnded || !channel.isActive();
+  }
+
   /// Sends a response and continues with the next request.
   @Override
   public void respond(ClientExchange exchange, Response reply) {

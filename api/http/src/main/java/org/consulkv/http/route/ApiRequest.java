@@ -1,10 +1,12 @@
 package org.consulkv.http.route;
 
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
@@ -58,6 +60,7 @@ public final class ApiRequest implements Admission {
   private List<String> ignoredParameters = List.of();
   private boolean agentless;
   private String warning = "";
+  private boolean abandoned;
 
   /// Null until the request is passed to the gateway.
   private @Nullable Envelope envelope;
@@ -150,9 +153,34 @@ public final class ApiRequest implements Admission {
             write = begun;
             api.gateway().admit(limited(enclose(true)), this);
           });
+    } else if (route.has(Route.Trait.PRESENCE) && origin == null) {
+      // Another agent could not find that out.
+      follow(detectAbandonment(), _ -> api.gateway().admit(limited(enclose(true)), this));
     } else {
       api.gateway().admit(limited(enclose(true)), this);
     }
+  }
+
+  /// Finds out whether the client has left by now, and completes on the event loop. A request that
+  /// has waited in a frozen agent is read before the end of its connection. So the event loop first
+  /// polls its sockets again, as it does before a task that another task has scheduled.
+  public CompletableFuture<Boolean> detectAbandonment() {
+    var result = new CompletableFuture<Boolean>();
+    EventLoop loop = exchange().loop();
+    Runnable test =
+        () -> {
+          abandoned = exchange().hasClientLeft();
+          result.complete(abandoned);
+        };
+    loop.execute(() -> {
+      var _ = loop.schedule(test, 0, TimeUnit.NANOSECONDS);
+    });
+    return result;
+  }
+
+  /// The last result of [#detectAbandonment]; false without one.
+  public boolean isAbandoned() {
+    return abandoned;
   }
 
   private boolean beginsRetryableWrite() {
@@ -351,8 +379,9 @@ public final class ApiRequest implements Admission {
   /// Where the request is sent before it is parsed.
   @Override
   public Placement placement() {
-    boolean staysOpen = route.has(Route.Trait.PRESENCE) && query.has(Parameter.PRESENCE);
-    return staysOpen || ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
+    boolean staysHere =
+        route.has(Route.Trait.PRESENCE) && (abandoned || query.has(Parameter.PRESENCE));
+    return staysHere || ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
   }
 
   public static ApiException badRequest(String message) {

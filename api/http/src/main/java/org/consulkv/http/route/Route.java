@@ -45,7 +45,8 @@ public final class Route {
     /// runs; the gateway sends those that are no `RetryableAction` the ordinary way.
     RETRYABLE,
 
-    /// With `?presence`, the request stays open on the agent of its client.
+    /// With `?presence`, the request stays open on the agent of its client. That agent also runs an
+    /// [abandoned][ApiRequest#isAbandoned] request itself.
     PRESENCE,
     /// Requests take long by design, so they are never logged as slow.
     LONG_RUNNING,

@@ -33,18 +33,32 @@ import org.consulkv.state.Indexed;
 /// A client may reconnect through another agent before this one reports its loss. So each request
 /// has a random id too, and the leader ignores the loss of any but the latest.
 ///
+/// The latest must be the client's newest. But a request can wait in a frozen agent, or on its way
+/// to the leader, while its client gives up and opens another. So it is opened in three steps:
+///
+/// 1. Read the id. The index of that read covers the last opening in the log.
+/// 2. Verify that the client is still connected.
+/// 3. Send the heartbeat with that index. The leader refuses it if it has accepted another opening
+///    since, and the steps are repeated.
+///
+/// Suppose that a client closes this request, and then opens another. If that reaches the leader
+/// before step 1, step 2 finds this one closed. If it arrives before step 3, that is refused.
+/// Later, it replaces this one. None of this needs a clock, or anything from the client. A client
+/// that keeps both requests open has to sort them out itself, as the Java client does.
+///
 /// A loss that an outage has kept from the leader is repeated, because a new leader would even
 /// restart the TTL. The client may have reconnected meanwhile, to any agent. So each repetition
 /// names its age, and the leader ignores it if it has received a heartbeat since the loss.
-///
-/// Servers of release 2.0 report no id for a key. A request then applies to whichever check the key
-/// has, and its loss is not repeated.
 ///
 /// Threading: thread-safe.
 public final class LeaderPresences {
   private static final Duration MAX_WAIT = Duration.ofMinutes(5);
   private static final Duration REPEAT_PAUSE = Duration.ofSeconds(2);
   private static final Duration MAX_LOSS_AGE = Duration.ofHours(1);
+
+  /// The last attempt has no condition, because servers of release 2.1 report an older index.
+  private static final int OPENING_ATTEMPTS = 4;
+
   private static final Set<ErrorKind> TEMPORARY =
       Set.of(ErrorKind.NO_LEADER, ErrorKind.UNKNOWN_OUTCOME, ErrorKind.OVERLOADED);
 
@@ -56,7 +70,8 @@ public final class LeaderPresences {
   /// The operations for one check. Equal objects stand for the same check, and their text is
   /// logged.
   public interface Target {
-    /// Reads the id of its current registration; empty if there is none.
+    /// Reads the id of its current registration; empty if there is none. The index of the result
+    /// rises when a presence request is opened.
     Read<String> id();
 
     /// @param id the one that the check must have; empty for any
@@ -86,28 +101,38 @@ public final class LeaderPresences {
     presences.open(
         request,
         new Subject(target, datacenter, options.token()),
-        () -> send(target, opening, options));
+        () -> send(request, target, opening, options, OPENING_ATTEMPTS));
   }
 
-  /// Only the heartbeat waits for a server. If the id could not be read before it, the cause was
-  /// either an outage that has ended, or servers that will not report one.
+  /// Sends an ordinary heartbeat whose request is [abandoned][ApiRequest#isAbandoned].
+  ///
+  /// @param datacenter empty for this one
+  public CompletableFuture<Void> sendAbandoned(
+      ApiRequest request, Target target, String datacenter, Beat beat) {
+    Action<Void> heartbeat = target.heartbeat("", beat.asAbandoned());
+    heartbeat.validate();
+    return cluster.execute(heartbeat, CallOptions.of(request.effectiveToken()).in(datacenter));
+  }
+
   private CompletableFuture<Presences.Registration> send(
-      Target target, Beat beat, CallOptions options) {
-    return readId(target, options)
-        .thenCompose(id ->
-            cluster
-                .execute(target.heartbeat(id, beat), options)
-                .thenCompose(_ -> id.isEmpty() ? readId(target, options) : completedFuture(id)))
-        .thenApply(id -> new TtlCheck(target, id, beat.request(), options));
-  }
-
-  /// Returns an empty id if no server answers.
-  private CompletableFuture<String> readId(Target target, CallOptions options) {
+      ApiRequest request, Target target, Beat beat, CallOptions options, int attempts) {
     return cluster
-        .read(target.id(), options.withoutHolding())
-        .thenApply(Indexed::value)
-        .exceptionallyCompose(
-            failure -> RpcErrors.isOutage(failure) ? completedFuture("") : failedFuture(failure));
+        .read(target.id(), options)
+        .thenCompose(read -> {
+          String id = read.value();
+          Beat conditional = attempts > 1 ? beat.unlessOpenedAfter(read.index()) : beat;
+          return Presences.requireClient(request)
+              .thenCompose(_ -> cluster.execute(target.heartbeat(id, conditional), options))
+              // Without an id, the check was created after the read.
+              .thenCompose(
+                  _ -> id.isEmpty() ? cluster.read(target.id(), options) : completedFuture(read));
+        })
+        .<Presences.Registration>thenApply(
+            id -> new TtlCheck(target, id.value(), beat.request(), options))
+        .exceptionallyCompose(failure ->
+            attempts > 1 && ApiErrors.asApi(failure).kind() == ErrorKind.CONFLICT
+                ? send(request, target, beat, options, attempts - 1)
+                : failedFuture(failure));
   }
 
   private static CompletableFuture<Void> unlessRemoved(Throwable failure) {

@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 /// overtake the heartbeat with which the client has reconnected, and leave a living instance
 /// critical.
 ///
+/// A request that its client has closed before its heartbeat has no effect. It may have waited in
+/// this agent for a long time.
+///
 /// The end of a request is reported only if all of this holds:
 ///
 /// - its heartbeat succeeded, so its caller had the permission;
@@ -135,6 +138,17 @@ public final class Presences {
     presence.begin(heartbeat);
   }
 
+  /// Completes on the event loop, and fails if the client has closed the request by then.
+  static CompletableFuture<Void> requireClient(ApiRequest request) {
+    return request
+        .detectAbandonment()
+        .thenAccept(abandoned -> {
+          if (abandoned) {
+            throw ApiRequest.badRequest("?presence needs a connection that stays open");
+          }
+        });
+  }
+
   /// Ends the requests for a check that was removed or replaced. Their clients can then register it
   /// again, or open a request for its successor.
   public void checkRemoved(Object check) {
@@ -186,7 +200,13 @@ public final class Presences {
     /// keeps retrying during an outage builds no queue.
     void begin(Supplier<CompletableFuture<Registration>> heartbeat) {
       step(
-          () -> ended ? DONE : heartbeat.get().thenAcceptAsync(this::established, loop), this::end);
+          () ->
+              ended
+                  ? DONE
+                  : requireClient(request)
+                      .thenCompose(_ -> heartbeat.get())
+                      .thenAcceptAsync(this::established, loop),
+          this::end);
     }
 
     private void established(Registration reached) {

@@ -367,13 +367,18 @@ public final class KvRoutes {
     String status = query.value(Parameter.STATUS).orElse("passing");
     Key key = new Key(request.rest());
     var heartbeat = new KeyCheckOperations.Heartbeat(key, status, query.first(Parameter.NOTE));
-    if (!Presences.isRequestedBy(request)) {
-      request.run(heartbeat, _ -> request.json(json -> json.writeBoolean(true)));
-      return;
-    }
     String datacenter =
         request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
-    presences.open(request, new KeyTarget(heartbeat.key()), datacenter, heartbeat.beat());
+    Consumer<Void> acknowledge = _ -> request.json(json -> json.writeBoolean(true));
+    if (Presences.isRequestedBy(request)) {
+      presences.open(request, new KeyTarget(key), datacenter, heartbeat.beat());
+    } else if (request.isAbandoned()) {
+      request.follow(
+          presences.sendAbandoned(request, new KeyTarget(key), datacenter, heartbeat.beat()),
+          acknowledge);
+    } else {
+      request.run(heartbeat, acknowledge);
+    }
   }
 
   private record KeyTarget(Key key) implements LeaderPresences.Target {

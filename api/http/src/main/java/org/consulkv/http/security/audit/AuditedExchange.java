@@ -217,6 +217,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
+  public boolean hasClientLeft() {
+    return delegate.hasClientLeft();
+  }
+
+  @Override
   public boolean isShortOfConnections() {
     return delegate.isShortOfConnections();
   }

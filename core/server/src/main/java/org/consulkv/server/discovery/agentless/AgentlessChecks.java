@@ -89,6 +89,11 @@ public final class AgentlessChecks implements CheckSource {
     }
 
     @Override
+    public long presenceIndex(StateView state) {
+      return current(state).map(AgentlessCheck::index).orElse(0L);
+    }
+
+    @Override
     public String statusFor(CheckResult result) {
       return row.statusFor(result);
     }

@@ -184,7 +184,7 @@ public final class AgentlessOperations {
 
   /// The [registration][AgentlessCheck#registration] of a TTL check; empty if there is none. An
   /// agent reads it for a presence request, so it has the permission and the priority of a
-  /// heartbeat.
+  /// heartbeat, and its index covers the last opening of one.
   public record TtlRegistration(String checkId) implements Read<String> {
     @Override
     public boolean isEssential(Context context) {
@@ -206,7 +206,7 @@ public final class AgentlessOperations {
       Snapshot state = context.snapshot();
       return state
           .first(AgentlessCheck.TTL, checkId, context.watches())
-          .map(row -> state.indexed(row.registeredIndex(), row.registration()))
+          .map(row -> state.indexed(row.index(), row.registration()))
           .orElseGet(() -> state.indexed(state.lastIndex(AgentlessCheck.TABLE), ""));
     }
   }
@@ -273,7 +273,7 @@ public final class AgentlessOperations {
       int limit = row.definition().outputMaxSize();
       return limit <= 0 || beat.isLoss()
           ? beat
-          : new Beat(beat.status(), Quoting.head(beat.output(), limit), beat.request(), beat.age());
+          : beat.withOutput(Quoting.head(beat.output(), limit));
     }
   }
 

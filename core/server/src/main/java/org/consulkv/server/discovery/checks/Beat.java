@@ -11,21 +11,49 @@ import org.consulkv.state.catalog.Check;
 /// @param request identifies the presence request that this heartbeat opens, or whose loss it
 ///   reports; empty for an ordinary heartbeat
 /// @param age how long ago the status was observed
-public record Beat(String status, String output, String request, Duration age) {
+/// @param readIndex zero, or the index of a read that has preceded this opening. The opening is
+///   refused if that read has missed another one
+/// @param abandoned whether the client had closed its connection when an agent read the heartbeat
+public record Beat(
+    String status, String output, String request, Duration age, long readIndex, boolean abandoned) {
   private static final int MAX_REQUEST_LENGTH = 64;
 
   /// An ordinary heartbeat.
   public static Beat of(String status, String output) {
-    return new Beat(status, output, "", Duration.ZERO);
+    return new Beat(status, output, "", Duration.ZERO, 0, false);
   }
 
   public static Beat loss(String request, Duration age) {
-    return new Beat(Check.CRITICAL, PresenceOutput.LOST, request, age);
+    return new Beat(Check.CRITICAL, PresenceOutput.LOST, request, age, 0, false);
   }
 
   /// The same heartbeat as the start of a presence request.
   public Beat opening(String id) {
-    return new Beat(status, output, id, age);
+    return new Beat(status, output, id, age, readIndex, abandoned);
+  }
+
+  public Beat unlessOpenedAfter(long index) {
+    return new Beat(status, output, request, age, index, abandoned);
+  }
+
+  public Beat asAbandoned() {
+    return new Beat(status, output, request, age, readIndex, true);
+  }
+
+  public Beat withOutput(String other) {
+    return new Beat(status, other, request, age, readIndex, abandoned);
+  }
+
+  /// Refuses an abandoned heartbeat that would undo a loss of presence, because the client may have
+  /// sent it before it died. Otherwise it counts, because some clients never await a response.
+  ///
+  /// @throws ApiException if it would do that to a check with this status and output
+  public void requireNoRevival(String currentStatus, String currentOutput) {
+    if (abandoned && !status.equals(Check.CRITICAL) && of(currentStatus, currentOutput).isLoss()) {
+      throw ApiException.refused(
+          "the presence of the check was lost; keep the connection of the next heartbeat open until"
+              + " its response");
+    }
   }
 
   public boolean isLoss() {

@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.PresenceOutput;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.settings.ServerObserver;
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The opening of a presence request is such a change. The loss of the request before it may reach
 /// a later leader, which must know that it is superseded. While the state has an older version,
-/// only this leader knows.
+/// only this leader knows. An opening that was delayed on its way here must not replace a newer
+/// one, so it is refused unless its agent has read a state with the latest opening.
 ///
 /// A heartbeat only moves its deadline, which takes constant time. Each deadline also has a place
 /// in a queue, at a time that is not after it. A visit at that time has one of these results:
@@ -89,14 +92,17 @@ final class HeartbeatTimers {
     /// Negative until this leader has received a heartbeat.
     private long heartbeatNanos = -1;
 
-    /// The latest presence request; empty if there is none.
-    private String request;
+    /// The latest presence request; empty if there is none, or if it has ended. The loss of any
+    /// request then counts, because the client may have kept an earlier one.
+    private String request = "";
+
+    /// A read with a lower index has missed the latest opening.
+    private long openedIndex;
 
     /// The result of `lastReport` while that is in progress; null for an expiry.
     private @Nullable CheckResult proposed;
 
-    Deadline(LeaderCheck check, long dueNanos, String request) {
-      this.request = request;
+    Deadline(LeaderCheck check, long dueNanos) {
       id = check.id();
       this.check = check;
       this.dueNanos = dueNanos;
@@ -145,10 +151,21 @@ final class HeartbeatTimers {
     if (deadline.supersedes(beat, nowNanos())) {
       return DONE;
     }
+    if (beat.readIndex() != 0 && beat.readIndex() < deadline.openedIndex) {
+      throw new ApiException(ErrorKind.CONFLICT, "another presence request was opened meanwhile");
+    }
+    if (beat.abandoned()) {
+      outputIfStatusIs(Check.CRITICAL, deadline)
+          .ifPresent(current -> beat.requireNoRevival(Check.CRITICAL, current));
+    }
+    if (beat.isLoss() && beat.request().equals(deadline.request)) {
+      deadline.request = "";
+    }
     Optional<String> output = outputIfStatusIs(beat.status(), deadline);
     if (beat.isLoss() && output.isPresent()) {
       return deadline.lastReport;
     }
+    long nextIndex = state.get().index() + 1;
     boolean logsRequest = !beat.isLoss() && state.get().version() >= StateVersion.LOGGED_PRESENCE;
     String opened = logsRequest ? beat.request() : "";
     boolean essential = output.isEmpty() || !opened.isEmpty();
@@ -166,6 +183,9 @@ final class HeartbeatTimers {
     boolean isRefused = essential && deadline.lastReport.isCompletedExceptionally();
     if (!beat.isLoss() && !isRefused) {
       restart(deadline, beat.request());
+      if (!opened.isEmpty()) {
+        deadline.openedIndex = nextIndex;
+      }
     }
     return deadline.lastReport;
   }
@@ -280,9 +300,15 @@ final class HeartbeatTimers {
     Deadline deadline = deadlines.get(check.id());
     if (deadline == null) {
       dropRemoved();
-      deadline =
-          new Deadline(
-              check, nowNanos() + firstTtl(check).toNanos(), check.storedPresence(state.get()));
+      deadline = new Deadline(check, nowNanos() + firstTtl(check).toNanos());
+      Snapshot now = state.get();
+      String stored = check.storedPresence(now);
+      if (!stored.isEmpty()) {
+        boolean hasEnded =
+            check.storedResult(now).filter(it -> PresenceOutput.matches(it.output())).isPresent();
+        deadline.request = hasEnded ? "" : stored;
+        deadline.openedIndex = check.presenceIndex(now);
+      }
       deadlines.put(check.id(), deadline);
       enqueue(deadline, deadline.dueNanos);
     }

@@ -24,6 +24,9 @@ public interface LeaderCheck {
   /// The id of the latest presence request in the log; empty if there is none.
   String storedPresence(StateView state);
 
+  /// The index of the row with the [#storedPresence]; zero if there is none.
+  long presenceIndex(StateView state);
+
   /// The status that a result leads to; see [CheckResult#status].
   String statusFor(CheckResult result);
 

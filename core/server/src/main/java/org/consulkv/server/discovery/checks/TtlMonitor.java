@@ -85,8 +85,8 @@ public final class TtlMonitor {
   /// status or presence request is refused.
   ///
   /// The [loss of presence][PresenceOutput] does not restart the TTL, and does not hide an earlier
-  /// failure. It is ignored if a later request for the check has opened, or if there was a
-  /// heartbeat within its age.
+  /// failure. It is ignored if a later request for the check is open, or if there was a heartbeat
+  /// within its age.
   ///
   /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
   public CompletableFuture<Void> heartbeat(LeaderCheck check, Beat beat, Context context) {

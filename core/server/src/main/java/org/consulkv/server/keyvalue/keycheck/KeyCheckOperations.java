@@ -137,7 +137,8 @@ public final class KeyCheckOperations {
   }
 
   /// The [id][BoundKey#ownId] of a key's TTL check; empty if it has none. An agent reads it for a
-  /// presence request, so it has the permission and the priority of a heartbeat.
+  /// presence request, so it has the permission and the priority of a heartbeat, and its index
+  /// covers the last opening of one.
   public record TtlCheckId(Key key) implements Read<String> {
     @Override
     public boolean isEssential(Context context) {
@@ -159,7 +160,10 @@ public final class KeyCheckOperations {
       Snapshot state = context.snapshot();
       return state
           .first(BindingTables.ID, key, context.watches())
-          .map(bound -> state.indexed(bound.index(), bound.hasTtlCheck() ? bound.ownId() : ""))
+          .map(bound ->
+              state.indexed(
+                  Math.max(bound.index(), KeyChecks.presenceIndex(state, key)),
+                  bound.hasTtlCheck() ? bound.ownId() : ""))
           .orElseGet(() -> state.indexed(state.lastIndex(BindingTables.BINDINGS), ""));
     }
   }
@@ -170,18 +174,33 @@ public final class KeyCheckOperations {
   /// @param age see [Beat]
   /// @param request see [Beat]
   public record Heartbeat(
-      Key key, String status, String note, String checkId, Duration age, String request)
+      Key key,
+      String status,
+      String note,
+      String checkId,
+      Duration age,
+      String request,
+      long readIndex,
+      boolean abandoned)
       implements Action<Void> {
     public Heartbeat(Key key, String status, String note) {
       this(key, "", Beat.of(status, note));
     }
 
     public Heartbeat(Key key, String checkId, Beat beat) {
-      this(key, beat.status(), beat.output(), checkId, beat.age(), beat.request());
+      this(
+          key,
+          beat.status(),
+          beat.output(),
+          checkId,
+          beat.age(),
+          beat.request(),
+          beat.readIndex(),
+          beat.abandoned());
     }
 
     public Beat beat() {
-      return new Beat(status, note, request, age);
+      return new Beat(status, note, request, age, readIndex, abandoned);
     }
 
     @Override

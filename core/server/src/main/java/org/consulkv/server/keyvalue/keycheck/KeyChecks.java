@@ -83,6 +83,14 @@ public final class KeyChecks implements CheckSource {
     return new OfKey(bound, Objects.requireNonNull(bound.binding().own()));
   }
 
+  /// As [LeaderCheck#presenceIndex].
+  static long presenceIndex(StateView state, Key key) {
+    return state
+        .first(BindingTables.OUTPUT_ID, key, WatchSet.NONE)
+        .map(BindingTables.OwnOutput::index)
+        .orElse(0L);
+  }
+
   private record OfKey(BoundKey bound, OwnCheck definition) implements LeaderCheck {
     @Override
     public String id() {
@@ -118,6 +126,11 @@ public final class KeyChecks implements CheckSource {
           .first(BindingTables.OUTPUT_ID, bound.key(), WatchSet.NONE)
           .map(BindingTables.OwnOutput::presence)
           .orElse("");
+    }
+
+    @Override
+    public long presenceIndex(StateView state) {
+      return KeyChecks.presenceIndex(state, bound.key());
     }
 
     @Override

@@ -20,6 +20,8 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.AssignmentPage;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.discovery.checks.ServerProbes;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.agentless.AgentlessCheck;
@@ -36,6 +38,8 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentlessChecksTest {
   private static final Duration SLACK = Duration.ofMillis(250);
@@ -113,6 +117,58 @@ class AgentlessChecksTest {
     web.send("a", Beat.loss("first", ZERO));
     assertThat(web.status("a")).contains(PASSING);
     web.send("a", Beat.loss("second", ZERO));
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  @Test
+  void countsTheLossOfAnEarlierRequestOnceTheLatestHasEnded() {
+    web.start("a", ZERO);
+    web.send("a", Beat.of(PASSING, "").opening("living"));
+    web.send("a", Beat.of(PASSING, "").opening("late"));
+    web.send("a", Beat.loss("late", ZERO));
+    web.send("a", Beat.of(PASSING, ""));
+
+    web.send("a", Beat.loss("living", ZERO));
+
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusesAnOpeningThatAnotherOneHasOvertaken(boolean elects) {
+    web.start("a", ZERO);
+    Beat late = opening("late");
+    web.send("a", opening("living"));
+    if (elects) {
+      node.log.lead(false);
+      node.log.lead(true);
+    }
+
+    assertThatThrownBy(() -> web.send("a", late)).hasMessageContaining("opened meanwhile");
+
+    web.send("a", opening("newest"));
+    web.send("a", Beat.loss("living", ZERO));
+    assertThat(web.status("a")).contains(PASSING);
+  }
+
+  private Beat opening(String request) {
+    var read = new AgentlessOperations.TtlRegistration("a");
+    long index =
+        node.server.gateway().read(Envelope.ofSystem(), read, QueryOptions.DEFAULT).join().index();
+    return Beat.of(PASSING, "").opening(request).unlessOpenedAfter(index);
+  }
+
+  @Test
+  void countsAnAbandonedHeartbeatUnlessThePresenceWasLost() {
+    web.start("a", ZERO);
+    web.send("a", Beat.of(CRITICAL, "broken"));
+    Beat abandoned = Beat.of(PASSING, "").asAbandoned();
+    web.send("a", abandoned);
+    assertThat(web.status("a")).contains(PASSING);
+
+    web.send("a", Beat.loss("", ZERO));
+
+    assertThatThrownBy(() -> web.send("a", abandoned)).hasMessageContaining("was lost");
     assertThat(web.status("a")).contains(CRITICAL);
   }
 

@@ -4,6 +4,7 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.consulkv.state.catalog.Check.CRITICAL;
 import static org.consulkv.state.catalog.Check.PASSING;
 import static org.consulkv.state.catalog.Check.WARNING;
@@ -16,6 +17,8 @@ import org.consulkv.ports.LogException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -95,6 +98,26 @@ class CriticalKeyReaperTest {
 
   private void send(Beat beat) {
     node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), "", beat)).join();
+  }
+
+  @Test
+  void refusesAPresenceRequestThatAnotherOneHasOvertaken() {
+    keys.put("a", BoundKeys.ttl(TTL, Duration.ZERO));
+    Beat late = opening("late");
+    send(opening("living"));
+
+    assertThatThrownBy(() -> send(late)).hasMessageContaining("opened meanwhile");
+
+    send(opening("newest"));
+    send(Beat.loss("living", Duration.ZERO));
+    assertThat(keys.health("a").status()).isEqualTo(PASSING);
+  }
+
+  private Beat opening(String request) {
+    var read = new KeyCheckOperations.TtlCheckId(Key.of("a"));
+    long index =
+        node.server.gateway().read(Envelope.ofSystem(), read, QueryOptions.DEFAULT).join().index();
+    return Beat.of(PASSING, "").opening(request).unlessOpenedAfter(index);
   }
 
   @Test
