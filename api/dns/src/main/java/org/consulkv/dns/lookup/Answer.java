@@ -2,7 +2,6 @@ package org.consulkv.dns.lookup;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
@@ -162,31 +161,6 @@ public record Answer(
   /// Copies the type and data of a record.
   public static Record copy(Record record, Name owner, long ttl) {
     return Record.newRecord(owner, record.getType(), DClass.IN, ttl, record.rdataToWireCanonical());
-  }
-
-  /// Keeps only aliases and records of the asked type. Some clients, such as nginx, reject a
-  /// response with others.
-  ///
-  /// @param proof the authority section if no choice is left
-  Answer ofType(int type, List<Record> proof) {
-    Predicate<RecordGroup> isAsked =
-        choice -> {
-          int given = choice.records().getFirst().getType();
-          return type == Type.ANY || given == type || given == Type.CNAME;
-        };
-    if (choices.stream().allMatch(isAsked)) {
-      return this;
-    }
-    List<RecordGroup> kept = choices.stream().filter(isAsked).toList();
-    return new Answer(
-        rcode,
-        kept,
-        order,
-        most,
-        kept.isEmpty() ? proof : authority,
-        extras,
-        restricted,
-        belowThreshold);
   }
 
   /// The number of choices for a client that accepts a response of any size.

@@ -87,9 +87,7 @@ public final class Lookup {
           foundNothing && !seesAll(catalogReader, question) ? answer.asRestricted() : answer);
     }
     return Zone.isReverse(question.name())
-        ? new ReverseAnswers(zone)
-            .answer(catalogReader, question.name())
-            .map(it -> it.ofType(question.type(), List.of()))
+        ? new ReverseAnswers(zone).answer(catalogReader, question.name())
         : Optional.empty();
   }
 
@@ -110,8 +108,7 @@ public final class Lookup {
     var name = (OfService) ParsedName.of(zone.labels(question.name()), question.type());
     Lookup asked = answering(question);
     Answer answer =
-        service(new InstanceAnswers(asked.zone, aliases, asked.soa, report), all, name, question)
-            .ofType(question.type(), List.of(asked.soa));
+        service(new InstanceAnswers(asked.zone, aliases, asked.soa, report), all, name, question);
     return metAlias.get()
         ? Optional.empty()
         : Optional.of(
@@ -149,8 +146,7 @@ public final class Lookup {
         ParsedName subject = ParsedName.of(zone.labels(question.name()), question.type());
         yield zone.isElsewhere(subject)
             ? missing()
-            : about(catalogReader, subject, question, aliases)
-                .ofType(question.type(), List.of(soa));
+            : about(catalogReader, subject, question, aliases);
       }
     };
   }
@@ -181,7 +177,8 @@ public final class Lookup {
               Order.ANY);
       case OfQuery(var nameOrId, var _) -> query(catalogReader, nameOrId, question, instances);
       // A copy, because the object of the question stands for each client's own spelling.
-      case OfAddress(var hex) -> address(new Name(question.name().canonicalize(), 0), hex);
+      case OfAddress(var hex) ->
+          address(new Name(question.name().canonicalize(), 0), hex, question.type());
     };
   }
 
@@ -248,8 +245,9 @@ public final class Lookup {
         isOrdered ? Order.NEAREST : Order.ANY);
   }
 
-  /// Answers with the address that the name contains.
-  private Answer address(Name owner, String hex) {
+  /// Answers with the address that the name contains, if it has the asked type. Some clients, such
+  /// as nginx, ask for both families, and reject a response with a record of the other one.
+  private Answer address(Name owner, String hex, int type) {
     if (hex.length() != V4_HEX && hex.length() != V6_HEX) {
       return Answer.empty(Rcode.NOERROR);
     }
@@ -259,7 +257,9 @@ public final class Lookup {
           hex.length() == V4_HEX
               ? new ARecord(owner, DClass.IN, zone.nodeTtl(), address)
               : new AAAARecord(owner, DClass.IN, zone.nodeTtl(), address);
-      return Answer.of(List.of(RecordGroup.of(record)));
+      return type == record.getType() || type == Type.ANY
+          ? Answer.of(List.of(RecordGroup.of(record)))
+          : Answer.nothing(Rcode.NOERROR, soa, Order.FIXED);
     } catch (IllegalArgumentException | UnknownHostException _) {
       return missing();
     }

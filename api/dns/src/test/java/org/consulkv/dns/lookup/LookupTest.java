@@ -113,9 +113,8 @@ class LookupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      ints = {Type.A, Type.AAAA, Type.TXT, Type.SRV, Type.PTR, Type.CNAME, Type.MX, Type.HTTPS})
-  void answersOnlyWithAliasesAndRecordsOfTheAskedType(int type) {
+  @ValueSource(ints = {Type.A, Type.AAAA})
+  void answersAddressQueriesOnlyWithAliasesAndTheAskedFamily(int type) {
     catalog.nodeWithMeta("a", "10.0.0.1", Map.of("k", "v")).node("b", "2001:db8::1");
     catalog.instance("a", "web", 80).instance("b", "web", 80);
     catalog.node("c", "0a000001.addr.consul").instance("c", "db", 80);
@@ -132,8 +131,7 @@ class LookupTest {
             "web.service.consul",
             "_web._tcp.service.consul",
             "db.service.consul",
-            "any.query.consul",
-            "1.0.0.10.in-addr.arpa")) {
+            "any.query.consul")) {
       Answer answer = catalog.look(name, type).orElseThrow();
       assertThat(answer.rcode()).as(name).isZero();
       assertThat(answer.choices())
