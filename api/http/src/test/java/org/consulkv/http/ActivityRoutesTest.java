@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.activity.Servers;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class ActivityRoutesTest {
-  private final RunningApi api = RunningApi.secured();
+  private RunningApi api = RunningApi.secured();
 
   @AfterEach
   void close() {
@@ -218,6 +219,48 @@ class ActivityRoutesTest {
     JsonNode ofOtherCluster = page(MANAGEMENT, "after=1000000");
     assertThat(ofOtherCluster.path("Gap").asBoolean()).isTrue();
     assertThat(ofOtherCluster.path("Next").asLong()).isEqualTo(seen);
+  }
+
+  /// Each cluster has begun its log at another time, and may have fewer rows or more.
+  @ParameterizedTest
+  @CsvSource({"true,3", "true,30", "false,3", "false,30"})
+  void aReaderFromAnotherClusterGetsAGapAndAllRowsAtOnce(boolean isOlder, int foreignRows)
+      throws IOException {
+    report("a", "web", "critical");
+    long position;
+    try (RunningApi other = RunningApi.secured()) {
+      for (int i = 0; i < foreignRows; i++) {
+        other.send(
+            MANAGEMENT,
+            "PUT",
+            "/v1/catalog/register",
+            "{\"Node\": \"n%d\", \"Address\": \"::1\"}".formatted(i));
+      }
+      position =
+          StreamClient.JSON
+              .readTree(other.send(MANAGEMENT, "GET", "/v1/activity", "").text())
+              .path("Next")
+              .asLong();
+      if (isOlder) {
+        api.close();
+        api = RunningApi.secured();
+        report("a", "web", "critical");
+      }
+    }
+    IntStream.range(0, 10).forEach(i -> report("a", "s" + i, "passing"));
+    String failures = "stale&" + filter("Failure == true");
+
+    JsonNode page = page(MANAGEMENT, failures + "&index=1000&wait=10m&after=" + position);
+
+    assertThat(page.path("Gap").asBoolean()).isTrue();
+    assertThat(page.findValuesAsText("ServiceName")).containsExactly("web");
+    assertThat(page(MANAGEMENT, "after=" + page.path("Next")).path("Gap").asBoolean()).isFalse();
+    String target = "/v1/activity?token=" + MANAGEMENT + "&" + failures;
+    try (var stream =
+        new StreamClient(api.client(), target, NDJSON, "Last-Event-ID: " + position)) {
+      stream.next("gap");
+      assertThat(stream.next("activity").at("/Row/ServiceName").asText()).isEqualTo("web");
+    }
   }
 
   @Test

@@ -79,7 +79,7 @@ final class ClusterComponents {
             log,
             engine.writes,
             store::snapshot,
-            new ActivityMaintenance.Peers(context.pool(), context.calls()),
+            new ActivityMaintenance.Peers(context.pool(), context.calls(), context.cluster()),
             clock,
             timers,
             config.limits().activity());

@@ -49,6 +49,12 @@ public final class StateVersion {
   /// proposed. Since 2.2.0.
   public static final int MAINTENANCE_STOPS_REMOVAL = 4;
 
+  /// A full activity log drops the rows of the names that take most of it. Since 2.2.0.
+  public static final int FAIR_ACTIVITY = 4;
+
+  /// A new or recovered cluster does not repeat the ids of another one's activity log. Since 2.2.0.
+  public static final int UNIQUE_ACTIVITY_IDS = 4;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 3;

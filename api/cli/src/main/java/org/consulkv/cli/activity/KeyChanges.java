@@ -9,6 +9,7 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the key history as rows like those of the activity log, without the values.
 ///
@@ -27,10 +28,17 @@ final class KeyChanges {
   private final Notices notices;
   private boolean isAvailable = true;
 
-  /// The index of the newest change that was read.
-  private long newest;
+  /// The newest change that was read.
+  private Position newest = new Position(0, Instant.MIN);
 
   private String responseIndex = "";
+
+  private record Position(long index, Instant time) {
+    /// A cluster that has replaced the former one repeats its indexes, but not its times.
+    boolean isAfter(Position other) {
+      return index > other.index || time.isAfter(other.time);
+    }
+  }
 
   /// Receives what the reader must know about changes that are not listed.
   interface Notices {
@@ -47,11 +55,6 @@ final class KeyChanges {
   /// False once the history has turned out to be disabled or denied.
   boolean isAvailable() {
     return isAvailable;
-  }
-
-  /// Forgets the position, which means nothing in another cluster.
-  void restart() {
-    newest = 0;
   }
 
   /// Returns a request that waits until there may be something to read.
@@ -77,7 +80,7 @@ final class KeyChanges {
           "Earlier changes of keys are left out, because there are too many. Select fewer with"
               + " -key, or raise -limit.");
     }
-    newest = scan.newestIndex;
+    newest = scan.first == null ? newest : scan.first;
     scan.rows.sort(Comparator.comparingLong(row -> row.number("Index")));
     return scan.rows;
   }
@@ -87,7 +90,10 @@ final class KeyChanges {
     private final TimeRange range;
     private final long limit;
     private final List<JsonObject> rows = new ArrayList<>();
-    private long newestIndex = newest;
+
+    /// The newest change; null unless it is after those of earlier calls.
+    private @Nullable Position first;
+
     private boolean isTruncated;
 
     /// Whether a longer response would add no row.
@@ -121,9 +127,12 @@ final class KeyChanges {
 
     private void add(JsonObject change) {
       long index = change.number("Index");
-      newestIndex = Math.max(newestIndex, index);
       Instant time = change.has("Time") ? Instant.parse(change.text("Time")) : Instant.MIN;
-      if (index <= newest || time.isBefore(range.since())) {
+      var position = new Position(index, time);
+      if (first == null && position.isAfter(newest)) {
+        first = position;
+      }
+      if (!position.isAfter(newest) || time.isBefore(range.since())) {
         hasEnded = true;
       } else if (rows.size() == limit) {
         hasEnded = true;

@@ -77,9 +77,6 @@ final class Timeline {
     ActivityPage read = ActivityPage.read(afterPage(ROUND_LIMIT));
     long known = read.hasMore() ? 0 : lastIndex(heldBack);
     if (keys != null) {
-      if (read.next() < previous.next()) {
-        keys.restart();
-      }
       heldBack.addAll(keys.read(ALL_TIME, ROUND_LIMIT));
     }
     page = read;

@@ -182,6 +182,22 @@ class ActivityTest {
     assertThat(err.toString(UTF_8)).containsOnlyOnce("will retry");
   }
 
+  @Test
+  void followsIntoAClusterThatWasRestoredFromAnEarlierSnapshot() {
+    String restored = change(10, "a");
+    String later = change(20, "new").replace("\"Index\":20", "\"Index\":11");
+    String gap = ",\"Gap\":true,\"CompleteSince\":\"2027-01-31T02:15:00Z\"";
+    agent
+        .on(LOG, 200, page(1, "", node(14)))
+        .on(HISTORY, 200, list(change(13, "lost"), restored))
+        .on("GET /v1/activity?after=1&limit=1000", 200, page(900, gap, node(21)))
+        .on(HISTORY, 200, list(later, restored));
+
+    assertThat(run("-follow").lines().filter(line -> line.startsWith("03:")))
+        .map(line -> line.substring(3, 5))
+        .containsExactly("10", "13", "14", "20", "21");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "90m, '', 2027-01-31T01:30:00Z, null",

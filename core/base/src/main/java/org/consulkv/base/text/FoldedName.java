@@ -42,7 +42,8 @@ public final class FoldedName implements Comparable<FoldedName> {
     return folded == null ? spelling : new String(folded);
   }
 
-  private static int fold(int codePoint) {
+  /// Returns the folded form of one code point.
+  public static int fold(int codePoint) {
     if (codePoint < 0x80) {
       return Ascii.lower((char) codePoint);
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A row of the activity log.
 ///
-/// @param id counts the rows of the cluster from 1, also across restores
+/// @param id counts the rows of the cluster from [ActivityStatus#startId], also across restores
 /// @param timeMillis the leader's wall-clock time, since 1970. It decreases if the next leader's
 ///   clock is behind
 /// @param isPriority whether it is in the part that a flood cannot evict; see [ActivityLog]

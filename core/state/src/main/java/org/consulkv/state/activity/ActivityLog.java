@@ -1,7 +1,9 @@
 package org.consulkv.state.activity;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.ActivityStatus.Mark;
 import org.consulkv.state.radix.TreeScan;
@@ -11,15 +13,24 @@ import org.consulkv.state.radix.TreeScan;
 /// In a plain queue, one flapping check or the failure of a rack would push out everything that
 /// happened before, which is what an operator then needs. So the log has two parts, each a queue. A
 /// new row gets _priority_ unless its subject, or the whole cluster, has had its quota in the
-/// present interval of ten minutes. Otherwise it is _ordinary_. Either part may use all the memory,
-/// but when the log is full, the one with more than half of it loses its oldest row.
+/// present interval of ten minutes. Otherwise it is _ordinary_. Either part may use all the memory.
+///
+/// A caller can use up the quota with subjects that it invents, so the rows of others may be
+/// ordinary too. [FairEviction] protects these. Before [StateVersion#FAIR_ACTIVITY], the part with
+/// more than half of a full log loses its oldest row instead.
 ///
 /// **Invariant.** After [#save], the rows fit into `maxBytes`.
 ///
 /// **Why a flood is harmless.** The quota of an interval is the 144th part of half the memory, and
-/// a day has 144 intervals. Ordinary rows never evict from a priority part that has less than half.
+/// a day has 144 intervals. The latest rows with priority are not evicted, up to half the memory.
 /// So a row with priority stays for about a day, whatever follows. Rows about the cluster itself
 /// are rare and explain the others, so only the quota of their subject applies to them.
+///
+/// **Ids.** A reader's position is the id of a row, and it may take that to a cluster that has
+/// replaced this one. If both counted from 1, it would skip rows there without noticing. So a log
+/// begins at the time in microseconds, and skips to that time after a recovery, which may have lost
+/// its end. No cluster adds a million rows a second, so a foreign position is before the start or
+/// after the end. A wrong clock only changes which of the two.
 ///
 /// The constants decide what is stored, so other values need a new state version.
 ///
@@ -38,8 +49,12 @@ final class ActivityLog {
   /// Bounds the rows that are visited to count those of a subject.
   private static final long MAX_INTERVAL_BYTES = 128 << 10;
 
+  /// A [FairEviction] visits all rows, so it frees this part of the log at once.
+  private static final int BATCH_DIVISOR = 16;
+
   private final Transaction txn;
   private final long nowMillis;
+  private final long startId;
   private ActivityRetention retention;
   private Servers servers;
   private Mark last;
@@ -55,12 +70,18 @@ final class ActivityLog {
     nowMillis = txn.timeMillis() == 0 ? status.last().timeMillis() : txn.timeMillis();
     retention = status.retention();
     servers = status.servers();
-    last = status.last();
+    boolean begins = status.index() == 0 && txn.version() >= StateVersion.UNIQUE_ACTIVITY_IDS;
+    startId = begins ? idOfNow() : status.startId();
+    last = begins ? new Mark(startId, nowMillis) : status.last();
     dropped = status.index() == 0 ? new Mark(0, nowMillis) : status.dropped();
     priorityBytes = status.priorityBytes();
     ordinaryBytes = status.ordinaryBytes();
     interval = status.interval();
     intervalBytes = status.intervalBytes();
+  }
+
+  private long idOfNow() {
+    return TimeUnit.MILLISECONDS.toMicros(nowMillis);
   }
 
   void append(Transition change) {
@@ -91,10 +112,15 @@ final class ActivityLog {
     return used < allowed;
   }
 
-  /// Stores the present servers, and returns those that were stored before.
+  /// Stores the present servers, and returns those that were stored before. A recovery leaves a
+  /// gap.
   Servers replace(Servers present) {
     Servers before = servers;
     servers = present;
+    if (present.isRecoveryOf(before)) {
+      last = new Mark(Math.max(last.id() + 1, idOfNow()), nowMillis);
+      dropped = last;
+    }
     return before;
   }
 
@@ -125,8 +151,8 @@ final class ActivityLog {
 
   /// Evicts rows until the rest fits, and stores the totals.
   void save() {
-    while (priorityBytes + ordinaryBytes > retention.maxBytes()) {
-      drop(Activity.oldest(txn, priorityBytes > ordinaryBytes).orElseThrow());
+    if (bytes() > retention.maxBytes()) {
+      evict();
     }
     txn.put(
         ActivityStatus.TABLE,
@@ -139,7 +165,26 @@ final class ActivityLog {
             ordinaryBytes,
             interval,
             intervalBytes,
-            txn.index()));
+            txn.index(),
+            startId));
+  }
+
+  private void evict() {
+    long maxBytes = retention.maxBytes();
+    if (txn.version() < StateVersion.FAIR_ACTIVITY) {
+      while (bytes() > maxBytes) {
+        drop(Activity.oldest(txn, priorityBytes > ordinaryBytes).orElseThrow());
+      }
+      return;
+    }
+    var eviction = new FairEviction(txn, maxBytes);
+    while (bytes() > maxBytes - maxBytes / BATCH_DIVISOR) {
+      drop(eviction.removeNext());
+    }
+  }
+
+  private long bytes() {
+    return priorityBytes + ordinaryBytes;
   }
 
   private void drop(Activity row) {

@@ -17,6 +17,7 @@ import org.consulkv.state.radix.WatchSet;
 /// @param ordinaryBytes that of the others
 /// @param interval the first row of the interval that [ActivityLog] is in
 /// @param intervalBytes the memory of the rows that have got priority in that interval
+/// @param startId the id before the first row; see [ActivityLog]
 public record ActivityStatus(
     ActivityRetention retention,
     Servers servers,
@@ -26,10 +27,11 @@ public record ActivityStatus(
     long ordinaryBytes,
     Mark interval,
     long intervalBytes,
-    long index) {
+    long index,
+    long startId) {
   private static final ActivityStatus UNUSED =
       new ActivityStatus(
-          ActivityRetention.DEFAULT, Servers.NONE, Mark.NONE, Mark.NONE, 0, 0, Mark.NONE, 0, 0);
+          ActivityRetention.DEFAULT, Servers.NONE, Mark.NONE, Mark.NONE, 0, 0, Mark.NONE, 0, 0, 0);
 
   private static final Index<ActivityStatus, Bytes> SINGLETON =
       Index.unique("only", _ -> Bytes.EMPTY, bytes -> bytes);
@@ -46,6 +48,11 @@ public record ActivityStatus(
   /// Returns the defaults, with the index 0, while the log has not been used.
   public static ActivityStatus of(StateView view, WatchSet watches) {
     return view.first(SINGLETON, Bytes.EMPTY, watches).orElse(UNUSED);
+  }
+
+  /// Whether a reader can have got this position from this log: an id, or 0 for the start.
+  public boolean hasIssued(long id) {
+    return id == 0 || (startId <= id && id <= last.id());
   }
 
   /// The memory of all rows.

@@ -6,13 +6,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionCommand;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +85,10 @@ class ActivityLogTest {
     assertThat(rowsOf("n0"))
         .as("the start of the failure")
         .anyMatch(row -> row.transition().isFailure());
-    assertThat(rowsOf("n999")).as("the latest rows").hasSize(100);
+    assertThat(rowsOf("n999"))
+        .as("the latest rows")
+        .filteredOn(row -> row.transition().to().equals(Check.PASSING))
+        .hasSize(100);
     assertThat(status().dropped().timeMillis()).isEqualTo(nowMillis);
   }
 
@@ -118,7 +133,22 @@ class ActivityLogTest {
     apply(new ActivityCommand.Prune(upToMillis, 2000));
 
     assertThat(rows()).isEqualTo(rowsOf("new")).hasSize(1);
-    assertThat(status().dropped()).isEqualTo(new ActivityStatus.Mark(201, upToMillis));
+    assertThat(status().dropped())
+        .isEqualTo(new ActivityStatus.Mark(status().startId() + 201, upToMillis));
+  }
+
+  @Test
+  void aRecoveredClusterRepeatsNoIdThatItMayHaveLost() {
+    apply(new ActivityCommand.RecordServers(new Servers("a", 2, "a, b, c", "x"), 0));
+    long lostId = status().last().id() + 1000;
+    nowMillis += 1000;
+    apply(new ActivityCommand.RecordServers(new Servers("b", 3, "a, b, c", "x"), 0));
+    assertThat(status().dropped().id()).as("after an election").isZero();
+
+    apply(new ActivityCommand.RecordServers(new Servers("b", 4, "b", "x/y"), 0));
+
+    assertThat(status().dropped().id()).isGreaterThan(lostId);
+    assertThat(rowsOf("b").getLast().id()).isGreaterThan(lostId);
   }
 
   @Test
@@ -132,5 +162,125 @@ class ActivityLogTest {
 
     assertThat(rows()).isEmpty();
     assertThat(status().dropped().id()).isGreaterThan(seen);
+  }
+
+  private void failKey(String key) {
+    var own = new Binding.OwnCheck("n", "ttl", "", Bytes.EMPTY, Duration.ofHours(1), "critical");
+    apply(
+        new ExtendedKvCommand.Write(
+            new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0),
+            Duration.ZERO,
+            new Binding(List.of(), own, Duration.ZERO)));
+    String id =
+        driver
+            .store
+            .snapshot()
+            .first(BindingTables.ID, Key.of(key), WatchSet.NONE)
+            .orElseThrow()
+            .ownId();
+    apply(
+        new ExtendedKvCommand.Report(
+            "n", List.of(new ExtendedKvCommand.CheckResult(id, Check.CRITICAL, "down"))));
+    apply(new KvCommand.Delete(Key.of(key)));
+  }
+
+  private void failInstance(String node, String service, String id) {
+    apply(
+        new CatalogCommand.Register(
+            TestStore.node(node),
+            true,
+            Optional.of(Service.of(node, id, service, 1)),
+            List.of(TestStore.check(node, id, id, "").withResult(Check.CRITICAL, "down"))));
+    apply(new CatalogCommand.Deregister(node, id, ""));
+  }
+
+  private void loseLock(String key) {
+    report("n", 0, Check.PASSING);
+    driver.session(TestStore.ALICE, "n", Session.Behavior.DELETE);
+    driver.lock(key, "", TestStore.ALICE);
+    apply(new SessionCommand.Destroy(TestStore.id(TestStore.ALICE), true));
+  }
+
+  /// Adds rows of a caller that nobody may evict, of every kind, and returns them.
+  private List<Activity> failOthers() {
+    long before = status().last().id();
+    failKey("apps/shop/db");
+    loseLock("apps/shop/leader");
+    failInstance("host-shop", "team-shop", "1");
+    report("host-shop", 1, Check.CRITICAL);
+    return rows().stream()
+        .filter(row -> row.id() > before && isOfShop(row.transition().subject()))
+        .toList();
+  }
+
+  private static boolean isOfShop(Subject subject) {
+    return (subject.node() + subject.key().toUtf8()).contains("shop");
+  }
+
+  @Test
+  void keysWithLongNamesEvictNoRowsOfOthers() {
+    IntStream.of(12_000, 6000, 3000, 1500, 700, 300, 100, 10, 1)
+        .forEach(length -> failKey("apps/evil/" + "k".repeat(length)));
+    List<Activity> others = failOthers();
+    assertThat(others).hasSizeGreaterThan(5).anyMatch(row -> !row.isPriority());
+
+    IntStream.range(0, 12).forEach(i -> failKey("apps/evil/" + i + "k".repeat(400_000)));
+
+    assertWithinLimit();
+    assertThat(rows()).containsAll(others);
+  }
+
+  /// The caller has a prefix of keys, of services and of nodes, each next to the others' names, and
+  /// may register its services on their node.
+  @SeededTest(runs = 12)
+  @IntegrationTier
+  void noCallerEvictsTheRowsOfOthersWhateverNamesItInvents(Gen gen) {
+    apply(new ActivityCommand.Configure(SMALL));
+    int longest = gen.oneOf(1, 4, 1000);
+    Supplier<String> name = () -> gen.text("abcdefgh/Ж", longest);
+    Supplier<String> spelling = () -> gen.oneOf("team-shoq", "TEAM-shoq", "team-SHoq", "tEam-sHOq");
+    List<Runnable> floods =
+        List.of(
+            () -> failKey("apps/shoq" + name.get()),
+            () -> failKey("apps/shoq" + "k".repeat(gen.below(gen.onceIn(20) ? 400_000 : 500))),
+            () -> loseLock("apps/shoq" + name.get()),
+            () -> failInstance("host-shop", spelling.get() + name.get(), "x"),
+            () -> failInstance("host-shoq" + name.get(), "team-shoq", "x" + name.get()),
+            () -> report("host-shoq" + name.get(), 1, gen.oneOf(Check.CRITICAL, Check.PASSING)));
+    List<Runnable> chosen = List.of(gen.oneOf(floods), gen.oneOf(floods), gen.oneOf(floods));
+    int pauseMillis = gen.oneOf(0, 600_000);
+    List<Activity> others = new ArrayList<>();
+
+    for (int i = 0; i < 4000 || status().dropped().id() <= others.getLast().id(); i++) {
+      nowMillis += pauseMillis;
+      gen.oneOf(chosen).run();
+      if (i == 0 || i == 100 || i == 2000) {
+        others.addAll(failOthers());
+      }
+    }
+
+    assertWithinLimit();
+    assertThat(rows()).containsAll(others);
+  }
+
+  @Test
+  void aReaderThatKeepsUpMissesNothingInAFullLogOfDifferentSubjects() {
+    apply(new ActivityCommand.Configure(SMALL));
+    for (int i = 0; i < 5000; i++) {
+      report("n" + i, 1, Check.CRITICAL);
+
+      assertThat(status().dropped().id()).isLessThan(status().last().id() - 500);
+    }
+  }
+
+  @Test
+  void aRowThatIsLargerThanTheLogEvictsOnlyItself() {
+    apply(new ActivityCommand.Configure(SMALL));
+    report("n", 500, Check.CRITICAL);
+    List<Activity> before = rows();
+
+    failKey("k".repeat(2 << 20));
+
+    assertThat(rows()).isEqualTo(before);
   }
 }

@@ -20,7 +20,6 @@ import org.consulkv.server.cluster.activity.ActivityPage;
 import org.consulkv.server.cluster.activity.ActivityRead;
 import org.consulkv.server.cluster.activity.ActivitySelection;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.kv.Key;
 
@@ -68,8 +67,7 @@ public record ActivityRoutes(ReadHandler reading, Clock clock) {
             query.has(Parameter.LATEST));
     ReadOptions options = reading.options(request);
     boolean isPoll = ActivityStream.isPoll(request);
-    var read =
-        new ActivityRead(selection, range, options.consistency() == Consistency.STALE, isPoll);
+    var read = new ActivityRead(selection, range, isPoll);
     reading.answer(request, options, read, isPoll ? ActivityStream.eventsFor(request) : PAGE);
   }
 

@@ -57,8 +57,8 @@ public final class ActivityMaintenance {
   private final ActivityRetention retention;
   private final PeriodicTask task;
 
-  /// The other agents, and the calls to them.
-  public record Peers(ClusterMembers pool, ServerClient calls) {}
+  /// The other agents, the calls to them, and the identity of their cluster.
+  public record Peers(ClusterMembers pool, ServerClient calls, Supplier<String> cluster) {}
 
   public ActivityMaintenance(
       ReplicatedLog<?> log,
@@ -102,7 +102,7 @@ public final class ActivityMaintenance {
     LogStatus raft = log.status();
     // A log in memory has no elections, and its one server is no news.
     if (raft.term() > 1 || raft.peers().size() > 1) {
-      Servers servers = servers(raft, status.servers());
+      Servers servers = servers(raft, status.servers(), snapshot.version());
       if (!servers.equals(status.servers())) {
         return describe(raft, status.servers(), servers).thenCompose(this::propose);
       }
@@ -121,8 +121,9 @@ public final class ActivityMaintenance {
 
   /// A voter that is not in the pool has no name here, as after a restart of the others. The list
   /// then stays as it is until that voter returns or is removed.
-  private Servers servers(LogStatus raft, Servers recorded) {
+  private Servers servers(LogStatus raft, Servers recorded, int version) {
     List<ClusterMember> servers = serversOfPool();
+    String cluster = version < StateVersion.UNIQUE_ACTIVITY_IDS ? "" : peers.cluster.get();
     List<Optional<String>> voters =
         raft.peers().stream()
             .filter(LogStatus.Peer::voter)
@@ -133,7 +134,8 @@ public final class ActivityMaintenance {
         raft.term(),
         voters.stream().allMatch(Optional::isPresent)
             ? voters.stream().flatMap(Optional::stream).sorted().collect(Collectors.joining(", "))
-            : recorded.voters());
+            : recorded.voters(),
+        cluster.isEmpty() ? recorded.cluster() : cluster);
   }
 
   /// Those that are alive come first, because a renamed server is in the pool twice.

@@ -19,15 +19,14 @@ import org.consulkv.state.StateVersion;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.activity.ActivityStatus.Mark;
+import org.consulkv.state.radix.WatchSet;
 
 /// Reads a page of the rows that the caller may see. The selection is applied to what it sees of
 /// them, so a filter reveals nothing that is hidden.
 ///
-/// @param mayBeStale whether this server may be behind the one that has returned `range.after`
 /// @param isPoll whether the index is [#NO_NEWS] until the page has a row or a gap. A blocking
 ///   query then does not end for rows that it does not select
-public record ActivityRead(
-    ActivitySelection selection, Range range, boolean mayBeStale, boolean isPoll)
+public record ActivityRead(ActivitySelection selection, Range range, boolean isPoll)
     implements Read<ActivityPage> {
   /// The index for which a poll waits.
   public static final long NO_NEWS = 1;
@@ -52,6 +51,11 @@ public record ActivityRead(
   }
 
   @Override
+  public boolean continuesIn(Snapshot snapshot) {
+    return ActivityStatus.of(snapshot.lastExact(), WatchSet.NONE).hasIssued(range.after);
+  }
+
+  @Override
   public Indexed<ActivityPage> evaluate(ReadContext context) {
     Snapshot state = context.snapshot();
     ActivityStatus status = ActivityStatus.of(state, context.watches());
@@ -59,8 +63,7 @@ public record ActivityRead(
     if (!ActivityVisibility.seesAll(context.authorizer(), KvPermissions.toSeeNames(context))) {
       context.reportHidden(); // depends on the rules alone, so it reveals no row
     }
-    // An id that a current state has not reached is from another cluster, or from lost data.
-    boolean isForeign = range.after > status.last().id() && !mayBeStale;
+    boolean isForeign = !status.hasIssued(range.after);
     long after = isForeign ? 0 : range.after;
 
     var rows = new ArrayDeque<Activity>();

@@ -340,7 +340,7 @@ public final class Gateway {
       caller.require(operation.permission(context));
 
       if (history.barrier() == null && operation.isQuery()) {
-        CompletableFuture<Freshness> barrier = barrier(envelope, request.options);
+        CompletableFuture<Freshness> barrier = barrier(envelope, request.barrierOptions());
         if (barrier.state() != Future.State.SUCCESS || operation instanceof Action<?>) {
           request.attempt(history).repeatAfterBarrier(barrier);
           return;

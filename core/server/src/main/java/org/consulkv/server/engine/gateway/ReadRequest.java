@@ -63,6 +63,15 @@ final class ReadRequest<T, R> extends Request {
   }
 
   @Override
+  QueryOptions barrierOptions() {
+    return continuesHere() ? options : QueryOptions.DEFAULT;
+  }
+
+  private boolean continuesHere() {
+    return read.continuesIn(gateway.engine().reads().uncheckedSnapshot());
+  }
+
+  @Override
   void execute(Context context, History history) {
     long startNanos = counters().nowNanos();
     Engine engine = gateway.engine();
@@ -72,7 +81,7 @@ final class ReadRequest<T, R> extends Request {
         reservation != null && needsResultOf(reservation, history) ? reservation.index() : 0;
     BlockingQuery<R> query = engine.query(context.caller(), read, encoder, reservedIndex);
     Freshness freshness = Objects.requireNonNull(history.barrier());
-    boolean blocks = options.blocks() && !history.has(ANSWERS_NOW);
+    boolean blocks = options.blocks() && !history.has(ANSWERS_NOW) && continuesHere();
     Indexed<R> result =
         blocks ? null : QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
     if (result != null) {

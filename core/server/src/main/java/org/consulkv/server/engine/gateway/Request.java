@@ -29,6 +29,11 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
 
   abstract Operation operation();
 
+  /// The options for the read barrier.
+  QueryOptions barrierOptions() {
+    return options;
+  }
+
   /// The last stage: runs the operation, and passes its result to the front end.
   abstract void execute(Context context, History history);
 

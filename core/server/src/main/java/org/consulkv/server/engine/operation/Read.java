@@ -22,6 +22,14 @@ public non-sealed interface Read<T> extends Operation {
   /// must not block.
   Indexed<T> evaluate(ReadContext context);
 
+  /// Whether the position from which the read continues belongs to this state; true if it has none.
+  /// If not, this server is behind, or the position is from another cluster. The read then passes
+  /// the barrier although it may be stale, which rules out the first, and does not wait, because
+  /// its index is from that cluster too.
+  default boolean continuesIn(Snapshot snapshot) {
+    return true;
+  }
+
   /// Removes what a caller may not read.
   ResultFilter<T> filter();
 
