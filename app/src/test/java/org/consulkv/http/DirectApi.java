@@ -114,7 +114,7 @@ final class DirectApi implements Leadership {
     routes.open(head, CLIENT).handle(exchange);
     Response response = exchange.await();
     var body = new ByteArrayOutputStream();
-    response.writeBodyTo(body);
+    response.sendBody(body, Response.Framing.NONE);
     return response.status() + " " + body.toString(UTF_8);
   }
 

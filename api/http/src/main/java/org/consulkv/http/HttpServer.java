@@ -367,7 +367,8 @@ public final class HttpServer implements AutoCloseable {
         .addTo(routes);
     new CheckRoutes(agent.local(), agent.registrations(), changes, filters, registry, agentless)
         .addTo(routes);
-    new LocalHealthRoutes(agent.local(), config.datacenter(), registry, agentless).addTo(routes);
+    new LocalHealthRoutes(agent.local(), config.datacenter(), filters, registry, agentless)
+        .addTo(routes);
     new MembershipRoutes(agent, mayBlock).addTo(routes);
   }
 

@@ -90,6 +90,7 @@ public final class Server implements AutoCloseable {
     Store store = dependencies.store();
     var pinnedRows = new PinnedRows(OutputBudget.PROCESS);
     store.observeTrees(pinnedRows::removed);
+    store.observeDiscards(pinnedRows::replaced);
     store.observe(
         dependencies.unlessLoading(change -> {
           pinnedRows.changed(change);

@@ -84,7 +84,10 @@ public final class MeshExtension implements ApiExtension {
     return RemoteOperation.read(ConfigCalls.CHANGES)
         .accepting(AclReplication.MAX_DIGEST_BYTES, CompareEntries.READ_ALL)
         .internal()
-        .with(RemoteOperation.Trait.COMPARES, RemoteOperation.Trait.COSTLY)
+        .with(
+            RemoteOperation.Trait.COMPARES,
+            RemoteOperation.Trait.COSTLY,
+            RemoteOperation.Trait.SYNCHRONIZES)
         .guardedBy((_, _, _) ->
             ApiException.refuseUnless(
                 node.isInPrimaryDatacenter(),

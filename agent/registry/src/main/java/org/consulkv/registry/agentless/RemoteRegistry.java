@@ -6,6 +6,8 @@ import org.consulkv.routing.router.RemoteOperation.Trait;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.codec.CallMethod;
+import org.consulkv.state.codec.EncodedList;
 
 /// Declares the operations that an agent sends for agentless instances.
 public final class RemoteRegistry {
@@ -41,7 +43,12 @@ public final class RemoteRegistry {
         RemoteOperation.read(AgentlessCalls.TTL_REGISTRATION)
             .accepting(MAX_REQUEST_BYTES)
             .shortResult(),
-        RemoteOperation.read(AgentlessCalls.INSTANCES).accepting(MAX_REQUEST_BYTES),
+        RemoteOperation.read(
+                new CallMethod<>(
+                    AgentlessCalls.INSTANCES.name(),
+                    AgentlessCalls.INSTANCES_READ,
+                    EncodedList.codec(AgentlessCalls.INSTANCE_LIST, AgentlessCalls.INSTANCE)))
+            .accepting(MAX_REQUEST_BYTES),
         RemoteOperation.read(AgentlessCalls.EXISTING)
             .accepting(MAX_REQUEST_BYTES)
             .internal()

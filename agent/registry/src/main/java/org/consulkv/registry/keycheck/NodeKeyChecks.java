@@ -39,7 +39,7 @@ public record NodeKeyChecks(
     return List.of(
         forNode(RemoteOperation.read(KeyCheckCalls.ASSIGNED), Assigned::node, claims)
             .internal()
-            .with(Trait.COMPARES),
+            .with(Trait.COMPARES, Trait.SYNCHRONIZES),
         forNode(RemoteOperation.action(KeyCheckCalls.REPORT), Report::node, claims)
             .accepting(MAX_REPORT_BYTES)
             .auditedAs(_ -> "report")

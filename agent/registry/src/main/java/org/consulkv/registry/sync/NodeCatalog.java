@@ -65,7 +65,7 @@ public record NodeCatalog(
   public static final List<RemoteOperation<?, ?>> OPERATIONS =
       List.of(
           RemoteOperation.read(CatalogCalls.VIEW)
-              .with(UNAUDITED, TRUSTS_SERVERS)
+              .with(UNAUDITED, TRUSTS_SERVERS, RemoteOperation.Trait.SYNCHRONIZES)
               .bounded(NodeCatalog::bounded),
           RemoteOperation.read(CatalogCalls.ENTRY).internal().with(TRUSTS_SERVERS).shortResult(),
           RemoteOperation.read(CatalogCalls.PROXY_DEFAULTS).internal().with(TRUSTS_SERVERS),

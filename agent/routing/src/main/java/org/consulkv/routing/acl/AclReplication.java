@@ -28,7 +28,7 @@ public final class AclReplication {
           RemoteOperation.read(AclCalls.CHANGES)
               .accepting(MAX_DIGEST_BYTES, ReplicationReads.toReplicate(Access.READ))
               .internal()
-              .with(Trait.COMPARES, Trait.COSTLY)
+              .with(Trait.COMPARES, Trait.COSTLY, Trait.SYNCHRONIZES)
               .within(TIMEOUT),
           RemoteOperation.read(AclCalls.GLOBAL_TOKEN)
               .internal()

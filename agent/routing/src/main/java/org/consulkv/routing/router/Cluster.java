@@ -37,6 +37,7 @@ import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.codec.MessageReader;
 import org.consulkv.telemetry.log.RequestLog;
 import org.jspecify.annotations.Nullable;
 
@@ -447,7 +448,7 @@ public final class Cluster {
   }
 
   /// A long reply counts as input until its callbacks have run, because the replies to many calls
-  /// can arrive faster than they are decoded.
+  /// can arrive faster than they are decoded. So does all that is decoded from it meanwhile.
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> decode(
       Call<?, R> call, Bytes answer) {
     Executor worker = workers.apply(RpcPeer.SELF);
@@ -457,14 +458,15 @@ public final class Cluster {
           ? CompletableFuture.completedFuture(reply)
           : CompletableFuture.supplyAsync(() -> reply, worker);
     }
-    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(() -> {});
-    if (!memory.reserve(answer.length())) {
-      throw new ApiException(ErrorKind.TOO_LARGE, "too many long replies are arriving");
-    }
+    var memory = new ReplyMemory(call.declared(), answer.length());
     var decoded = new CompletableFuture<Reply<R>>();
     worker.execute(() -> {
       try {
-        var _ = decoded.completeAsync(() -> reply(call, answer), Runnable::run);
+        MessageReader.metered(
+            memory::addDecoded,
+            () -> {
+              var _ = decoded.completeAsync(() -> reply(call, answer), Runnable::run);
+            });
       } finally {
         memory.end();
       }

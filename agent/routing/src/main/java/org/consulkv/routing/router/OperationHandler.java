@@ -153,7 +153,7 @@ public final class OperationHandler {
                 Executor executor =
                     declared.isShort.test(reply.value()) ? Runnable::run : workers.apply(peer);
                 return CompletableFuture.supplyAsync(
-                    () -> encode(declared, operation, reply), allowance.boundTo(executor));
+                    () -> encodeOrRefuse(declared, operation, reply), allowance.boundTo(executor));
               });
         };
     return RpcErrors.translated(
@@ -166,7 +166,7 @@ public final class OperationHandler {
               }
               OperationReply reply = RemoteFailure.toReply(failure);
               methods.decorator().callRefused();
-              return FRAME.encodeResponse(reply);
+              return FRAME.response().toBytes(reply); // also if the result had no room
             }),
         running);
   }
@@ -194,6 +194,19 @@ public final class OperationHandler {
     return reportingRevocation(
             server.gateway().execute(envelope, new RequirePermission(permitted)), token, arrival)
         .thenCompose(_ -> CallWorkers.compose(envelope.callerId(), start));
+  }
+
+  /// A read whose reply has no room is an overload, which the client may retry, and no failure of
+  /// the call.
+  private <O extends Operation, R extends @Nullable Object> Bytes encodeOrRefuse(
+      RemoteOperation<O, R> declared, O operation, Reply<R> reply) {
+    try {
+      return encode(declared, operation, reply);
+    } catch (RpcException noRoom) {
+      throw operation instanceof Read<?>
+          ? new ApiException(ErrorKind.OVERLOADED, String.valueOf(noRoom.getMessage()), noRoom)
+          : noRoom;
+    }
   }
 
   /// Writes the result in place, because a copy would double the memory of a long one.

@@ -68,6 +68,9 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     /// The read states what its caller has. The index of its result is above that of the state
     /// exactly if that is outdated, so a blocking query waits from the present index of its server.
     COMPARES,
+    /// Its agent compares the result with its own data, and cannot ask for less. So the reply may
+    /// take more memory than the share of input.
+    SYNCHRONIZES,
     /// Any server tries it. If it fails with the kind `NO_LEADER`, it is sent to the leader.
     MAY_NEED_LEADER,
     /// It asks about its token, which the server therefore first gets as the leader or the primary

@@ -125,13 +125,16 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
             request.caller().id(),
             request.query().first(Parameter.FILTER),
             text -> Filter.parse(text, MEMBER),
-            members),
+            Listing.ofLocal(members)),
         selected -> {
           var reply = request.reply(200);
           if (request.hasToken() && members.size() < all.size()) {
             reply.header(Headers.FILTERED, "true");
           }
-          request.json(reply, json -> AgentJson.MEMBER.list().write(json, selected));
+          selected.send(
+              request,
+              reply,
+              json -> AgentJson.MEMBER.list().write(json, selected.stream().toList()));
         });
   }
 
@@ -144,8 +147,12 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
             request.caller().id(),
             request.query().first(Parameter.FILTER),
             text -> Filter.parse(text, SUMMARY),
-            members),
-        selected -> request.json(json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected)));
+            Listing.ofLocal(members)),
+        selected ->
+            selected.send(
+                request,
+                request.reply(200),
+                json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected.stream().toList())));
   }
 
   private void metrics(ApiRequest request) {

@@ -17,6 +17,7 @@ import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.stream.LeaderPresences;
 import org.consulkv.http.stream.Presences;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.DiscardedOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.registry.local.LocalPermissions;
@@ -187,8 +188,11 @@ public final class AgentlessRequests {
 
   /// Passes the instances that the caller may read to `then`, on the event loop.
   void read(
-      ApiRequest request, Instances read, QueryOptions options, Consumer<List<Instance>> then) {
-    request.follow(explained(read(request, read, options)), found -> then.accept(found.value()));
+      ApiRequest request, Instances read, QueryOptions options, Consumer<Listing<Instance>> then) {
+    long stateMark = OutputBudget.PROCESS.stateMark();
+    request.follow(
+        explained(read(request, read, options)),
+        found -> then.accept(Listing.ofReplicated(found.value(), stateMark)));
   }
 
   /// Cancelling ends a blocking query.

@@ -16,6 +16,7 @@ import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 
 /// A read of one agentless instance. With `?hash`, it blocks until the instance has another hash.
+/// It keeps no copy of the instance meanwhile, because each waiter would have its own.
 ///
 /// Threading: its connection's event loop.
 final class AgentlessServiceRead implements PendingResponse {
@@ -25,7 +26,7 @@ final class AgentlessServiceRead implements PendingResponse {
   private final Instances read;
   private final long deadlineNanos;
   private @Nullable CompletableFuture<?> waiting;
-  private @Nullable Service last;
+  private boolean isPending;
   private boolean ended;
 
   AgentlessServiceRead(
@@ -70,18 +71,18 @@ final class AgentlessServiceRead implements PendingResponse {
       return;
     }
     ended = false;
-    if (last == null) {
+    if (!isPending) {
+      isPending = true;
       request.exchange().setPending(this);
     }
-    last = service;
     query(QueryOptions.DEFAULT.blocking(found.index(), Duration.ofNanos(leftNanos)));
   }
 
   @Override
   public void answerNow() {
-    if (!ended && last != null) {
+    if (!ended) {
       onClientDisconnected();
-      serviceJson.respond(request, last);
+      request.sendError(new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
     }
   }
 

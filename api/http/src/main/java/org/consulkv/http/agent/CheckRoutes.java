@@ -134,7 +134,7 @@ public final class CheckRoutes {
     registry.chooseForList(
         request,
         !state.isEmpty(),
-        () -> list(request, localChecks(request)),
+        () -> list(request, Listing.ofLocal(localChecks(request))),
         options ->
             agentless.read(
                 request,
@@ -143,11 +143,11 @@ public final class CheckRoutes {
                 found -> list(request, withLocalChecks(request, found))));
   }
 
-  private List<Check> withLocalChecks(ApiRequest request, List<Instance> found) {
+  private Listing<Check> withLocalChecks(ApiRequest request, Listing<Instance> found) {
     return RegistryChoice.merged(
         request,
         localChecks(request),
-        found.stream().flatMap(it -> it.checks().stream()),
+        found.map(all -> all.flatMap(it -> it.checks().stream())),
         Check::id);
   }
 
@@ -157,7 +157,7 @@ public final class CheckRoutes {
         .readable(AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
   }
 
-  private void list(ApiRequest request, List<Check> readable) {
+  private void list(ApiRequest request, Listing<Check> readable) {
     String filter = request.query().first(Parameter.FILTER);
     request.follow(
         filters.select(
@@ -168,15 +168,18 @@ public final class CheckRoutes {
         checks -> respond(request, checks));
   }
 
-  private static void respond(ApiRequest request, List<Check> checks) {
-    request.json(json -> {
-      json.writeStartObject();
-      for (Check check : checks) {
-        json.writeFieldName(check.id());
-        CatalogJson.CHECK.write(json, check);
-      }
-      json.writeEndObject();
-    });
+  private static void respond(ApiRequest request, Listing<Check> checks) {
+    checks.send(
+        request,
+        request.reply(200),
+        json -> {
+          json.writeStartObject();
+          for (Check check : checks) {
+            json.writeFieldName(check.id());
+            CatalogJson.CHECK.write(json, check);
+          }
+          json.writeEndObject();
+        });
   }
 
   private void register(ApiRequest request, CheckDefinition definition) {

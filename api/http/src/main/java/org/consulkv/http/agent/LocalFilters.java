@@ -1,6 +1,5 @@
 package org.consulkv.http.agent;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -23,12 +22,21 @@ public final class LocalFilters {
 
   /// Returns the values that match the filter; at once if its text is empty. Fails if too many
   /// filters are waiting.
-  <T> CompletableFuture<List<T>> select(
-      CallerId caller, String text, Function<String, Filter<T>> parser, List<T> values) {
+  <T> CompletableFuture<Listing<T>> select(
+      CallerId caller, String text, Function<String, Filter<T>> parser, Listing<T> values) {
     if (text.isEmpty()) {
       return CompletableFuture.completedFuture(values);
     }
-    long bytes = 2L * text.length() + (long) Long.BYTES * values.size();
-    return evaluator.supply(caller, bytes, () -> parser.apply(text).of(values));
+    long bytes = 2L * text.length() + values.bytes();
+    return evaluator.supply(
+        caller, bytes, () -> values.matching(parser.apply(text).withTimeLimit()));
+  }
+
+  /// Returns the result of a visit of all values; at once unless that is costly.
+  <T, R> CompletableFuture<R> summarize(
+      CallerId caller, Listing<T> values, Function<Listing<T>, R> summary) {
+    return values.isCostly()
+        ? evaluator.supply(caller, values.bytes(), () -> summary.apply(values))
+        : CompletableFuture.completedFuture(summary.apply(values));
   }
 }

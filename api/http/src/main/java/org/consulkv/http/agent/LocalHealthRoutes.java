@@ -3,9 +3,9 @@ package org.consulkv.http.agent;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
@@ -23,17 +23,24 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
+import org.jspecify.annotations.Nullable;
 
 /// The health of local services or [agentless ones][RegistryChoice], which also determines the HTTP
 /// status: `/v1/agent/health/service/…`.
 public final class LocalHealthRoutes {
   private final LocalState state;
   private final ServiceJson serviceJson;
+  private final LocalFilters filters;
   private final RegistryChoice registry;
   private final AgentlessRequests agentless;
 
   public LocalHealthRoutes(
-      LocalState state, String datacenter, RegistryChoice registry, AgentlessRequests agentless) {
+      LocalState state,
+      String datacenter,
+      LocalFilters filters,
+      RegistryChoice registry,
+      AgentlessRequests agentless) {
+    this.filters = filters;
     this.registry = registry;
     this.agentless = agentless;
     this.state = state;
@@ -82,11 +89,11 @@ public final class LocalHealthRoutes {
                 request,
                 new Instances(id, ""),
                 QueryOptions.DEFAULT,
-                found -> respond(request, id, healthOf(found).findFirst())));
+                found -> respond(request, id, healthOf(found).stream().findFirst())));
   }
 
-  private static Stream<LocalHealth> healthOf(List<Instance> instances) {
-    return instances.stream().map(it -> new LocalHealth(it.service(), it.checks()));
+  private static Listing<LocalHealth> healthOf(Listing<Instance> instances) {
+    return instances.map(all -> all.map(it -> new LocalHealth(it.service(), it.checks())));
   }
 
   private void respond(ApiRequest request, String id, Optional<LocalHealth> found) {
@@ -132,7 +139,7 @@ public final class LocalHealthRoutes {
     registry.chooseForList(
         request,
         !local.isEmpty(),
-        () -> respond(request, name, local),
+        () -> respond(request, name, Listing.ofLocal(local)),
         options ->
             agentless.read(
                 request,
@@ -146,15 +153,29 @@ public final class LocalHealthRoutes {
                             request, local, healthOf(found), it -> it.service().id()))));
   }
 
-  private void respond(ApiRequest request, String name, List<LocalHealth> all) {
-    LocalHealth.Status worst = LocalHealth.worst(all);
-    int status = all.isEmpty() ? 404 : httpStatus(worst);
-    String reason = all.isEmpty() ? "ServiceName " + name + " Not Found" : worst.text();
+  private void respond(ApiRequest request, String name, Listing<LocalHealth> all) {
+    request.follow(
+        filters.summarize(
+            request.caller().id(),
+            all,
+            it -> it.stream().map(LocalHealth::status).max(Comparator.naturalOrder())),
+        worst -> respond(request, name, all, worst.orElse(null)));
+  }
+
+  /// @param worst null if there are no instances
+  private void respond(
+      ApiRequest request,
+      String name,
+      Listing<LocalHealth> all,
+      LocalHealth.@Nullable Status worst) {
+    int status = worst == null ? 404 : httpStatus(worst);
+    String reason = worst == null ? "ServiceName " + name + " Not Found" : worst.text();
     if (wantsText(request)) {
       text(request, status, reason);
       return;
     }
-    request.json(
+    all.send(
+        request,
         reply(request, status, reason),
         json -> {
           json.writeStartArray();

@@ -8,7 +8,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.http.route.ApiRequest;
@@ -73,15 +72,15 @@ public final class RegistryChoice {
 
   /// The entries of a list. Local ones hide agentless ones with the same id, as for other requests,
   /// unless the parameter has excluded them.
-  static <T> List<T> merged(
-      ApiRequest request, List<T> local, Stream<T> agentless, Function<T, String> id) {
+  static <T> Listing<T> merged(
+      ApiRequest request, List<T> local, Listing<T> agentless, Function<T, String> id) {
     if (isExplicit(request)) {
-      return agentless.toList();
+      return agentless;
     }
     Set<FoldedName> hidden = local.stream().map(id).map(FoldedName::of).collect(Collectors.toSet());
-    return Stream.concat(
-            local.stream(), agentless.filter(it -> !hidden.contains(FoldedName.of(id.apply(it)))))
-        .toList();
+    return agentless
+        .map(all -> all.filter(it -> !hidden.contains(FoldedName.of(id.apply(it)))))
+        .after(local);
   }
 
   /// Whether the parameter asks for agentless instances only.

@@ -7,7 +7,6 @@ import static org.consulkv.server.format.json.FieldOption.OMIT_NULL;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.HexFormat;
-import java.util.List;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
@@ -63,14 +62,15 @@ public record ServiceJson(String datacenter) {
     return HexFormat.of().formatHex(all, 0, HASH_BYTES);
   }
 
-  /// Writes an object with all services by id. Sends one service with its hash.
+  /// Sends one service with its hash.
   void respond(ApiRequest request, Service service) {
     String hash = hash(service);
     request.json(
         request.reply(200).header(Headers.CONTENT_HASH, hash), json -> write(json, service, hash));
   }
 
-  void map(JsonGenerator json, List<Service> services) throws IOException {
+  /// Writes an object with all services by id.
+  void map(JsonGenerator json, Iterable<Service> services) throws IOException {
     json.writeStartObject();
     for (Service service : services) {
       json.writeFieldName(service.id());

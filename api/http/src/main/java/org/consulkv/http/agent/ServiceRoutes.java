@@ -109,7 +109,7 @@ public final class ServiceRoutes {
     registry.chooseForList(
         request,
         !state.isEmpty(),
-        () -> list(request, localServices(request)),
+        () -> list(request, Listing.ofLocal(localServices(request))),
         options ->
             agentless.read(
                 request,
@@ -121,7 +121,7 @@ public final class ServiceRoutes {
                         RegistryChoice.merged(
                             request,
                             localServices(request),
-                            found.stream().map(Instance::service),
+                            found.map(all -> all.map(Instance::service)),
                             Service::id))));
   }
 
@@ -133,7 +133,7 @@ public final class ServiceRoutes {
             state.services().stream().map(LocalService::service).toList());
   }
 
-  private void list(ApiRequest request, List<Service> readable) {
+  private void list(ApiRequest request, Listing<Service> readable) {
     String filter = request.query().first(Parameter.FILTER);
     request.follow(
         filters.select(
@@ -141,7 +141,8 @@ public final class ServiceRoutes {
             filter,
             text -> Filter.parse(text, CatalogSelectors.SERVICE),
             readable),
-        services -> request.json(json -> serviceJson.map(json, services)));
+        services ->
+            services.send(request, request.reply(200), json -> serviceJson.map(json, services)));
   }
 
   private void service(ApiRequest request) {

@@ -53,17 +53,15 @@ final class ForwardedStreamExchange extends ReceivedExchange {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RpcException refused ? refused : e;
     }
-    try {
-      var pieces = new BufferedOutputStream(out, HttpLimits.PIECE_BYTES);
-      var head =
-          ForwardedResponse.of(
-              reply, new byte[0], readYourWrites.applied(), seen(), Optional.empty());
-      pieces.write(LengthPrefixed.of(head.encoded()).shared());
-      reply.writeBodyTo(pieces);
-      pieces.flush();
-    } finally {
-      reply.release();
-    }
+    reply.sendBody(
+        new BufferedOutputStream(out, HttpLimits.PIECE_BYTES),
+        (body, pieces) -> {
+          var head =
+              ForwardedResponse.of(
+                  reply, new byte[0], readYourWrites.applied(), seen(), Optional.empty());
+          pieces.write(LengthPrefixed.of(head.encoded()).shared());
+          body.writeTo(pieces);
+        });
   }
 
   @Override

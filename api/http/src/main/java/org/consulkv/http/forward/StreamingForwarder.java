@@ -16,6 +16,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.routing.router.LengthPrefixed;
@@ -142,7 +143,7 @@ final class StreamingForwarder {
             head.reply()
                 .sentTo(RequestBudget.knownCallerId(request))
                 .reportsWrite(request.isWrite())
-                .longBody(this);
+                .longBody(this, OutputBudget.Shared.NONE);
         return request.route().has(Route.Trait.STREAMS_BODY) ? reply.uncompressed() : reply;
       }
       byte[] message = in.readNBytes(MESSAGE_BYTES);

@@ -65,14 +65,8 @@ final class ChunkedResponse implements ResponseStream {
   /// and fails if it reads nothing for too long. If the body cannot be completed, the connection is
   /// closed, so that the client notices that it is incomplete.
   void write(Response reply, boolean gzip) {
-    OutputStream out = output();
     try {
-      if (gzip) {
-        compress(reply, out);
-      } else {
-        reply.writeBodyTo(out);
-      }
-      out.flush();
+      reply.sendBody(output(), gzip ? ChunkedResponse::compress : Response.Framing.NONE);
       end();
     } catch (IOException e) {
       LOG.atDebug()
@@ -86,8 +80,6 @@ final class ChunkedResponse implements ResponseStream {
           .setCause(e)
           .log("failed to write HTTP response");
       abort();
-    } finally {
-      reply.release();
     }
   }
 
@@ -96,10 +88,10 @@ final class ChunkedResponse implements ResponseStream {
     return new BufferedOutputStream(new Pieces(), HttpLimits.PIECE_BYTES);
   }
 
-  private static void compress(Response reply, OutputStream out) throws IOException {
+  private static void compress(Response.LongBody body, OutputStream out) throws IOException {
     var gzip = new Compression(out);
     try {
-      reply.writeBodyTo(gzip);
+      body.writeTo(gzip);
       gzip.finish();
     } finally {
       gzip.free();

@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.ChargedOutput;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -45,7 +47,10 @@ public final class Response {
   public static final String REQUEST_ID = "X-Consul-Request-Id";
   public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
-  private static final String NO_ROOM =
+  /// The pieces that are ahead of the client, the one being filled, and the writer's own buffers.
+  private static final int BUFFER_BYTES = HttpLimits.AHEAD_BYTES + 2 * HttpLimits.PIECE_BYTES;
+
+  static final String NO_ROOM =
       "too many large responses are being sent; request less data, or try again later";
 
   private int status;
@@ -53,6 +58,10 @@ public final class Response {
   private @Nullable SharedBody shared;
   private @Nullable ByteBuf owned;
   private @Nullable LongBody longBody;
+
+  /// Counts a long body; null for any other.
+  private OutputBudget.@Nullable Charge charge;
+
   private CallerId caller = CallerId.SYSTEM;
   private boolean fromRoute = true;
   private boolean configured = true;
@@ -88,6 +97,14 @@ public final class Response {
     /// Closes the source of the body. Also called if the body was not written.
     @Override
     default void close() throws IOException {}
+  }
+
+  /// Writes a body in the form in which its receiver gets it: compressed, or after a head.
+  public interface Framing {
+    Framing NONE = LongBody::writeTo;
+
+    /// @param out the only stream on which this may wait for the receiver
+    void write(LongBody body, OutputStream out) throws IOException;
   }
 
   public static Response of(int status) {
@@ -154,36 +171,35 @@ public final class Response {
     return this;
   }
 
-  /// Writes the body into a buffer that the response owns, or streams it if it turns out to be
-  /// long. If writing fails, the buffer is released.
+  /// Sets a [short body][#trySetShortBody], or else a [long one][#longBody].
   ///
-  /// @param expectedBytes estimated length, which avoids copying
   /// @param writer may be called a second time, on another thread
   /// @throws ApiException if there is not enough memory for the body
-  public Response body(ByteBufAllocator allocator, long expectedBytes, LongBody writer) {
-    // A writer of a long body that nothing has measured is assumed to hold as much as it has
-    // written.
-    long sourceBytes =
-        expectedBytes > HttpLimits.WHOLE_ANSWER_BYTES ? 0 : HttpLimits.WHOLE_ANSWER_BYTES;
-    return body(allocator, expectedBytes, writer, new OutputBudget.Shared(writer, sourceBytes));
-  }
-
-  /// @param source the memory that the writer keeps from being freed
   public Response body(
       ByteBufAllocator allocator, long expectedBytes, LongBody writer, OutputBudget.Shared source) {
+    return trySetShortBody(allocator, expectedBytes, writer) ? this : longBody(writer, source);
+  }
+
+  /// Writes the body into a buffer that the response owns. If writing fails, the buffer is
+  /// released.
+  ///
+  /// @param expectedBytes estimated length, which avoids copying
+  /// @return false if the body is too long; the response is unchanged then
+  /// @throws ApiException if there is not enough memory for the body
+  public boolean trySetShortBody(ByteBufAllocator allocator, long expectedBytes, LongBody writer) {
     if (expectedBytes > HttpLimits.WHOLE_ANSWER_BYTES) {
-      return longBody(writer, source);
+      return false;
     }
     ByteBuf buffer = null;
     try {
       buffer = allocator.directBuffer(HEAD_ROOM + (int) expectedBytes);
       var out = new ByteBufOutputStream(buffer.setIndex(HEAD_ROOM, HEAD_ROOM));
       if (!BoundedOutput.write(writer, out, HttpLimits.WHOLE_ANSWER_BYTES)) {
-        return longBody(writer, source);
+        return false;
       }
       owned = buffer;
       buffer = null;
-      return this;
+      return true;
     } catch (OutOfMemoryError e) {
       throw new ApiException(
           ErrorKind.OVERLOADED,
@@ -199,18 +215,25 @@ public final class Response {
   /// Sets a body that a separate thread writes while the client reads it, so that neither a long
   /// body nor a slow client uses much memory. If the budget has no room for it, the response
   /// becomes a refusal with status 503, unless it [#reportsWrite].
-  public Response longBody(LongBody body) {
-    return longBody(body, OutputBudget.Shared.NONE);
+  ///
+  /// @param source the memory that the body keeps from being freed. If that is not known, use
+  ///   [#encodeLongBody].
+  public Response longBody(LongBody body, OutputBudget.Shared source) {
+    longBody = body;
+    if (!reportsWrite() && !OutputBudget.PROCESS.hasRoom(caller)) {
+      return refuse();
+    }
+    charge = OutputBudget.PROCESS.chargeStream(caller, BUFFER_BYTES, source);
+    return this;
   }
 
-  /// @param source the memory that the body keeps from being freed
-  public Response longBody(LongBody body, OutputBudget.Shared source) {
-    if (reportsWrite() || OutputBudget.PROCESS.hasRoom(caller)) {
-      longBody = new ChargedBody(body, caller, source);
-      return this;
-    }
-    longBody = body;
-    return refuse();
+  /// As [#longBody], for a writer whose memory is not known. It runs at once, on another thread, so
+  /// that a slow client keeps only its output in memory.
+  ///
+  /// @return fails with an [ApiException] if the budget has no room, unless it [#reportsWrite]
+  public CompletableFuture<Response> encodeLongBody(LongBody writer) {
+    return EncodedBody.of(writer, caller, !reportsWrite())
+        .thenApply(body -> longBody(body, new OutputBudget.Shared(body, body.length())));
   }
 
   private Response refuse() {
@@ -337,8 +360,21 @@ public final class Response {
     return longBody != null;
   }
 
-  /// Writes the whole body and blocks as long as `out` does. The caller must still call [#release].
-  public void writeBodyTo(OutputStream out) throws IOException {
+  /// Writes the whole body, flushes, and releases the response. This is the only way to wait for a
+  /// receiver while a long body is in memory: the budget can end each of these waits.
+  ///
+  /// @throws IOException also if the budget has closed the response
+  public void sendBody(OutputStream receiver, Framing framing) throws IOException {
+    try {
+      OutputStream out = charge == null ? receiver : new ChargedOutput(receiver, charge);
+      framing.write(this::writeBodyTo, out);
+      out.flush();
+    } finally {
+      release();
+    }
+  }
+
+  private void writeBodyTo(OutputStream out) throws IOException {
     if (longBody == null) {
       out.write(takeBody());
     } else {
@@ -434,6 +470,10 @@ public final class Response {
     if (owned != null) {
       owned.release();
       owned = null;
+    }
+    if (charge != null) {
+      charge.end();
+      charge = null;
     }
     if (longBody != null) {
       LongBody body = longBody;

@@ -33,6 +33,8 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   /// Estimated memory of the value, without the rows that it refers to.
   private volatile long valueBytes;
 
+  private volatile long stateMark = OutputBudget.Shared.NO_STATE;
+
   /// The rows, if they are those of a view.
   private volatile OutputBudget.@Nullable Shared rows;
 
@@ -80,8 +82,9 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   }
 
   @Override
-  public void measured(long bytes) {
+  public void measured(long bytes, long mark) {
     valueBytes = bytes;
+    stateMark = mark;
   }
 
   @Override
@@ -96,7 +99,7 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
 
   private OutputBudget.Shared source() {
     OutputBudget.Shared viewRows = rows;
-    return viewRows == null ? new OutputBudget.Shared(this, valueBytes) : viewRows;
+    return viewRows == null ? new OutputBudget.Shared(this, valueBytes, stateMark) : viewRows;
   }
 
   private void writeTo(OutputStream out) throws IOException {

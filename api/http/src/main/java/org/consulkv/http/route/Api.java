@@ -62,7 +62,7 @@ public final class Api {
     return bodies;
   }
 
-  boolean isServer() {
+  public boolean isServer() {
     return isServer;
   }
 

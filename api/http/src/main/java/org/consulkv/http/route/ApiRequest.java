@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Exchange;
@@ -17,6 +18,7 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.routing.router.RetryableWrite;
 import org.consulkv.server.engine.error.ApiException;
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the connection's event loop, except the methods that send.
 public final class ApiRequest implements Admission {
+
+  private static final int SHORT_JSON_BYTES = 256;
 
   private final Api api;
   private final Route route;
@@ -578,20 +582,38 @@ public final class ApiRequest implements Admission {
     }
   }
 
-  /// Responds with status 200 and a JSON value. A long one is written again, on another thread.
+  /// Responds with status 200 and a JSON value. A long one is written again on another thread, into
+  /// memory that counts as output.
   public void json(Json.Content content) {
     json(reply(200), content);
   }
 
   public void json(Response reply, Json.Content content) {
-    json(reply, 256, content);
+    Response.LongBody body = jsonBody(reply, content);
+    if (reply.trySetShortBody(exchange().allocator(), SHORT_JSON_BYTES, body)) {
+      send(reply);
+    } else {
+      follow(reply.encodeLongBody(body), this::send);
+    }
   }
 
-  public void json(Response reply, long expectedBytes, Json.Content content) {
+  /// Responds with a JSON value of any length. A long one is written again, while the client reads.
+  ///
+  /// @param source returns all memory that the content refers to, if the value is long
+  public void json(
+      Response reply,
+      long expectedBytes,
+      Supplier<OutputBudget.Shared> source,
+      Json.Content content) {
+    Response.LongBody body = jsonBody(reply, content);
+    boolean isShort = reply.trySetShortBody(exchange().allocator(), expectedBytes, body);
+    send(isShort ? reply : reply.longBody(body, source.get()));
+  }
+
+  private Response.LongBody jsonBody(Response reply, Json.Content content) {
     boolean pretty = pretty();
     reply.headerLines(Headers.JSON);
-    send(
-        reply.body(exchange().allocator(), expectedBytes, out -> Json.write(out, pretty, content)));
+    return out -> Json.write(out, pretty, content);
   }
 
   /// Responds with status 200 and no body.

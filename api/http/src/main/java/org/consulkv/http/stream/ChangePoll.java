@@ -8,6 +8,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Reader;
@@ -89,6 +90,7 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
 
   /// @param wait how long to wait if nothing has changed; zero to answer at once
   void start(Admitted admitted, QueryOptions options, Duration wait) {
+    long stateMark = OutputBudget.PROCESS.stateMark();
     request.follow(
         request.api().gateway().run(admitted, new KvChanges(prefix, after, isFirst), options),
         result -> {
@@ -96,7 +98,7 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
           ChangeSet found = result.set();
           ChangeId end = found.end();
           if (found.changes().filter(List::isEmpty).isEmpty()) {
-            respond(found);
+            respond(found, stateMark);
           } else if (wait.isZero()) {
             request.send(head(end).body(format.heartbeat(end.text())));
           } else {
@@ -129,12 +131,14 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
         .header(LAST_ID, end.text());
   }
 
-  private void respond(ChangeSet found) {
+  private void respond(ChangeSet found, long stateMark) {
     var events = new ChangeEvents(found, format);
     Response head = head(found.end());
     request.send(
         found.exceeds(HttpLimits.WHOLE_ANSWER_BYTES)
-            ? head.longBody(out -> Json.write(out, false, events))
+            ? head.longBody(
+                out -> Json.write(out, false, events),
+                new OutputBudget.Shared(found, found.ownBytes(), stateMark))
             : head.body(Json.bytes(false, events)));
   }
 

@@ -208,7 +208,7 @@ public abstract sealed class EventStream implements PendingResponse
   /// Sends the body of a response that consists of events, and arranges the next poll.
   final void passOn(Response reply) {
     if (reply.isLong()) {
-      transfer(reply, reply::writeBodyTo, this::proceed);
+      transfer(reply, Response.Framing.NONE, this::proceed);
     } else {
       output().write(reply.takeBody());
       proceed();
@@ -218,15 +218,14 @@ public abstract sealed class EventStream implements PendingResponse
   /// Writes the events for a long response on a virtual thread, and releases the response.
   ///
   /// @param then runs on the event loop if all events were written
-  final void transfer(Response reply, Response.LongBody events, Runnable then) {
+  final void transfer(Response reply, Response.Framing events, Runnable then) {
     PacedResponse client = output();
     OutputStream out = client.blockingOutput();
     transferring = true;
     Thread.startVirtualThread(() -> {
       Runnable next = client::abort;
       try {
-        events.writeTo(out);
-        out.flush();
+        reply.sendBody(out, events);
         next = then;
       } catch (IOException e) {
         LOG.atDebug()
@@ -238,8 +237,6 @@ public abstract sealed class EventStream implements PendingResponse
             .addKeyValue("address", request.clientIp())
             .setCause(e)
             .log("failed to write stream");
-      } finally {
-        reply.release();
       }
       afterTransfer(next);
     });

@@ -135,9 +135,9 @@ final class ResultStream extends EventStream {
     MessageDigest hash = Sha256.newDigest();
     transfer(
         reply,
-        out -> {
+        (body, out) -> {
           out.write(prefix(reply, id, UNKNOWN_DIGEST));
-          reply.writeBodyTo(new DigestOutputStream(out, hash));
+          body.writeTo(new DigestOutputStream(out, hash));
           out.write(suffix());
         },
         () -> advance(id, withVerdict(shortened(hash.digest()), belowThreshold)));
@@ -150,7 +150,7 @@ final class ResultStream extends EventStream {
     MessageDigest hash = Sha256.newDigest();
     transfer(
         reply,
-        _ -> reply.writeBodyTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash)),
+        (body, _) -> body.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash)),
         () -> {
           String current = withVerdict(shortened(hash.digest()), belowThreshold);
           if (digest == null || current.equals(digest)) {

@@ -11,6 +11,7 @@ import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.Headers;
+import org.consulkv.limits.memory.OutputBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +81,7 @@ public final class UiFiles {
                 file.toString(),
                 version,
                 ifNoneMatch,
-                reply -> reply.longBody(out -> Files.copy(file, out))));
+                reply -> reply.longBody(out -> Files.copy(file, out), OutputBudget.Shared.NONE)));
       }
     }
     return Optional.empty();

@@ -32,10 +32,12 @@ class LocalFiltersTest {
   }
 
   private CompletableFuture<List<String>> select(String filter) {
-    return filters.select(
-        CallerId.ofAddress("10.0.0.1"),
-        filter,
-        text -> Filter.parse(text, TEXT),
-        List.of("a", "b"));
+    return filters
+        .select(
+            CallerId.ofAddress("10.0.0.1"),
+            filter,
+            text -> Filter.parse(text, TEXT),
+            Listing.ofLocal(List.of("a", "b")))
+        .thenApply(found -> found.stream().toList());
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.http.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.limits.memory.OutputBudget.Shared.NONE;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -44,7 +45,7 @@ class ChunkedResponseTest {
 
   private void write() {
     new ChunkedResponse(channel, true, this::end, Duration.ofMillis(1))
-        .write(Response.of(200).longBody(body), false);
+        .write(Response.of(200).longBody(body, NONE), false);
   }
 
   private void end() {

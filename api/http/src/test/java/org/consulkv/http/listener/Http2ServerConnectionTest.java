@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.consulkv.limits.memory.OutputBudget.Shared.NONE;
 
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http2.Http2Error;
@@ -223,7 +224,7 @@ class Http2ServerConnectionTest {
             out.write(new byte[HttpLimits.PIECE_BYTES]);
           }
         };
-    held.take().send(Response.of(200).longBody(body));
+    held.take().send(Response.of(200).longBody(body, NONE));
     client.readUntil(() -> download.bytes().length == 10);
     assertThat(pieces.get()).isLessThanOrEqualTo(3);
 
@@ -240,7 +241,7 @@ class Http2ServerConnectionTest {
         _ -> {
           throw new IOException("half way");
         };
-    held.take().send(Response.of(200).longBody(failing));
+    held.take().send(Response.of(200).longBody(failing, NONE));
 
     assertThat(download.awaitReset()).isEqualTo(Http2Error.CANCEL.code());
     assertThat(client.get("/other").status()).isEqualTo(200);

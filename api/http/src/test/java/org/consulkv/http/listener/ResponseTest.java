@@ -2,10 +2,15 @@ package org.consulkv.http.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.consulkv.limits.memory.OutputBudget.Shared.NONE;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
@@ -26,7 +31,7 @@ class ResponseTest {
   void releasesTheBodyIfWritingFails() {
     assertThatThrownBy(() ->
             Response.of(200)
-                .body(
+                .trySetShortBody(
                     allocator,
                     10,
                     body -> {
@@ -41,7 +46,7 @@ class ResponseTest {
   void returnsAnErrorIfThereIsNoMemoryForTheBody() {
     assertThatThrownBy(() ->
             Response.of(200)
-                .body(
+                .trySetShortBody(
                     allocator,
                     10,
                     _ -> {
@@ -54,7 +59,7 @@ class ResponseTest {
 
   @Test
   void releasesTheBodyAfterItWasTaken() {
-    Response reply = Response.of(200).body(allocator, 10, body -> body.write(7));
+    Response reply = Response.of(200).body(allocator, 10, body -> body.write(7), NONE);
 
     assertThat(reply.takeBody()).containsExactly(7);
     assertThat(usedBytes()).isZero();
@@ -62,7 +67,8 @@ class ResponseTest {
 
   @Test
   void streamsABodyThatIsLongerThanExpected() {
-    Response reply = Response.of(200).body(allocator, 10, out -> out.write(new byte[3 << 20]));
+    Response reply =
+        Response.of(200).body(allocator, 10, out -> out.write(new byte[3 << 20]), NONE);
 
     assertThat(reply.isLong()).isTrue();
     assertThat(usedBytes()).isZero();
@@ -70,11 +76,61 @@ class ResponseTest {
   }
 
   @Test
+  void endsTheLastFlushIfTheBudgetClosesTheResponse() {
+    var isClosed = new AtomicBoolean();
+    Response reply = Response.of(200).longBody(out -> out.write(7), NONE);
+    var stalled =
+        new ByteArrayOutputStream() {
+          @Override
+          public void flush() {
+            OutputBudget.PROCESS.charge(4 * HeapShare.OUTPUT.bytes(), NONE).end();
+            isClosed.set(Thread.interrupted());
+          }
+        };
+
+    assertThatThrownBy(() -> reply.sendBody(stalled, Response.Framing.NONE))
+        .isInstanceOf(IOException.class);
+    assertThat(isClosed).isTrue();
+  }
+
+  @Test
+  void countsTheOutputOfAWriterWhoseMemoryIsUnknown() {
+    long beforeBytes = OutputBudget.PROCESS.heldBytes();
+    var runs = new AtomicInteger();
+
+    Response reply =
+        Response.of(200)
+            .encodeLongBody(out -> out.write(new byte[runs.incrementAndGet() * (3 << 20)]))
+            .join();
+
+    assertThat(OutputBudget.PROCESS.heldBytes() - beforeBytes).isBetween(3L << 20, 4L << 20);
+    assertThat(reply.takeBody(9 << 20).orElseThrow()).hasSize(3 << 20);
+    assertThat(OutputBudget.PROCESS.heldBytes()).isEqualTo(beforeBytes);
+  }
+
+  @Test
+  void stopsEncodingABodyThatOutgrowsTheBudget() {
+    long beforeBytes = OutputBudget.PROCESS.heldBytes();
+    var most = OutputBudget.PROCESS.charge(2 * HeapShare.OUTPUT.bytes() - (2 << 20), NONE);
+    Response.LongBody writer = out -> out.write(new byte[3 << 20]);
+    try {
+      assertThatThrownBy(Response.of(200).encodeLongBody(writer)::join)
+          .hasMessageContaining("too many large responses");
+      assertThat(
+              Response.of(200).reportsWrite(true).encodeLongBody(writer).join().takeBody(3 << 20))
+          .isPresent();
+    } finally {
+      most.end();
+    }
+    assertThat(OutputBudget.PROCESS.heldBytes()).isEqualTo(beforeBytes);
+  }
+
+  @Test
   void refusesALongBodyWhileTheBudgetIsFullUnlessItReportsAWrite() {
     var full = OutputBudget.PROCESS.charge(4 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE);
     try {
-      Response read = Response.of(200).longBody(out -> out.write(7));
-      Response write = Response.of(200).reportsWrite(true).longBody(out -> out.write(7));
+      Response read = Response.of(200).longBody(out -> out.write(7), NONE);
+      Response write = Response.of(200).reportsWrite(true).longBody(out -> out.write(7), NONE);
 
       assertThat(read.status()).isEqualTo(503);
       assertThat(read.takeBody()).asString().startsWith("too many large responses");

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /// The blocking output of a streamed response. The [OutputBudget] can end the response while it
-/// waits for its client, by interrupting the writer.
+/// waits for its client, by interrupting the writer. So all bytes of the response must pass through
+/// it, and so must the last flush: a writer that waits elsewhere keeps its memory uncounted.
 ///
 /// Threading: confined to the thread that creates it.
 public final class ChargedOutput extends OutputStream {
@@ -29,17 +30,28 @@ public final class ChargedOutput extends OutputStream {
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     for (int at = 0; at < length; at += PIECE_BYTES) {
-      writePiece(bytes, offset + at, Math.min(PIECE_BYTES, length - at));
+      int from = offset + at;
+      int count = Math.min(PIECE_BYTES, length - at);
+      await(() -> out.write(bytes, from, count));
     }
   }
 
-  private void writePiece(byte[] bytes, int offset, int length) throws IOException {
+  @Override
+  public void flush() throws IOException {
+    await(out::flush);
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private void await(Step step) throws IOException {
     if (!charge.beginWait(interrupt)) {
       throw closed();
     }
     boolean open;
     try {
-      out.write(bytes, offset, length);
+      step.run();
     } finally {
       open = charge.endWait();
     }

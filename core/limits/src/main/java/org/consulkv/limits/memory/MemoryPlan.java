@@ -79,9 +79,12 @@ public final class MemoryPlan {
 
   /// The present limit of replaced rows: [HeapShare#REPLACED_ROWS], and up to an eighth of the heap
   /// that neither the state nor open requests use.
-  public long replacedRowsBytes() {
+  ///
+  /// @param moreBytes raises the eighth
+  public long replacedRowsBytes(long moreBytes) {
+    long maxLoan = heapBytes / REPLACED_ROWS_LOAN_DIVISOR + moreBytes;
     return bytes(HeapShare.REPLACED_ROWS)
-        + Math.clamp(unusedStateBytes() - lentBytes(), 0, heapBytes / REPLACED_ROWS_LOAN_DIVISOR);
+        + Math.clamp(unusedStateBytes() - lentBytes(), 0, maxLoan);
   }
 
   /// The present limit of one server's state.

@@ -2,16 +2,14 @@ package org.consulkv.limits.memory;
 
 import java.time.Duration;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.consulkv.base.time.Durations;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Clock;
@@ -43,13 +41,13 @@ import org.jspecify.annotations.Nullable;
 /// - The total is the own bytes of all charges that have not ended, plus each of their [Shared]
 ///   once. Shared memory counts for its first caller until its last user ends.
 /// - After each new charge, the total is at most three times the limit, or no response is waiting.
-/// - `waiting` and `streams` are ordered by age, and hold no charge that has ended.
+/// - `waiting` is ordered by age. Neither it nor `streams` holds a charge that has ended.
 ///
 /// There is no timer. Only a new charge raises the total, and it closes responses under the same
 /// monitor, so a stalled client keeps its memory only until another response needs it.
 ///
-/// A streamed response also keeps rows in memory that are replaced while it is sent. The oldest
-/// stream has seen the most replacements, so it is closed while those exceed their own limit.
+/// A streamed response also keeps the rows that the state has replaced since it was read. Those
+/// have a limit of their own, and [ReplacedRows] says which stream to close for it.
 ///
 /// Threading: thread-safe; guarded by its own monitor.
 public final class OutputBudget {
@@ -79,19 +77,20 @@ public final class OutputBudget {
   /// Shared memory counts for the caller whose response has referred to it first.
   private final Account held;
 
-  private final LongSupplier replacedLimitBytes;
   private long sharedBytes;
 
-  /// The streamed responses, the oldest first, each with the `replacedBytes` at its start.
-  private final SequencedMap<Charge, Long> streams = new LinkedHashMap<>();
+  private final ReplacedRows<Charge> streams;
 
-  private long replacedBytes;
+  /// Read without the lock, and raised without it while there is no stream.
+  private final AtomicLong stateMark = new AtomicLong();
+
   private long startedStreams;
   private volatile long newestStream;
 
-  public OutputBudget(long limitBytes, LongSupplier replacedLimitBytes, Clock clock) {
+  /// @param replacedLimitBytes as [MemoryPlan#replacedRowsBytes]
+  public OutputBudget(long limitBytes, LongUnaryOperator replacedLimitBytes, Clock clock) {
     held = new Account(limitBytes);
-    this.replacedLimitBytes = replacedLimitBytes;
+    streams = new ReplacedRows<>(replacedLimitBytes);
     this.limitBytes = limitBytes;
     this.clock = clock;
   }
@@ -99,8 +98,22 @@ public final class OutputBudget {
   /// Memory that several responses may refer to. It counts once.
   ///
   /// @param owner compared by identity; always has the same `bytes`
-  public record Shared(Object owner, long bytes) {
+  /// @param stateMark the [OutputBudget#stateMark] before the state was read, if `owner` refers to
+  ///   its rows
+  public record Shared(Object owner, long bytes, long stateMark) {
+    /// The mark of memory that refers to no rows of a server's state.
+    public static final long NO_STATE = Long.MAX_VALUE;
+
     public static final Shared NONE = new Shared(new Object(), 0);
+
+    public Shared(Object owner, long bytes) {
+      this(owner, bytes, NO_STATE);
+    }
+
+    /// A version of the state, without any other memory.
+    public static Shared ofState(long stateMark) {
+      return new Shared(NONE.owner, 0, stateMark);
+    }
   }
 
   private static final class Sharers {
@@ -194,10 +207,17 @@ public final class OutputBudget {
   /// Counts a response that is written from a snapshot of the state.
   public synchronized Charge chargeStream(CallerId caller, long ownBytes, Shared shared) {
     Charge charge = charge(caller, ownBytes, shared);
-    streams.put(charge, replacedBytes);
+    streams.begin(charge, shared.stateMark(), stateMark());
     startedStreams++;
     newestStream = startedStreams;
+    closeForReplacedRows();
     return charge;
+  }
+
+  /// The bytes of all rows that were replaced so far. Take it before reading the state for a
+  /// response that may be streamed, because rows can be replaced before its stream begins.
+  public long stateMark() {
+    return stateMark.get();
   }
 
   /// A number that changes whenever a stream begins; 0 while there is none.
@@ -205,25 +225,40 @@ public final class OutputBudget {
     return newestStream;
   }
 
-  /// Counts a row that was replaced in the state, and that a stream may still refer to.
-  public synchronized void replaced(long bytes) {
-    replacedBytes += bytes;
-    while (!streams.isEmpty()
-        && replacedBytes - streams.firstEntry().getValue() > replacedLimitBytes.getAsLong()) {
-      streams.firstEntry().getKey().close();
+  /// Counts a change of the state. Also call it for one that only adds rows, because that takes
+  /// memory which the streams have borrowed.
+  ///
+  /// @param bytes of the rows that it has replaced
+  /// @param isPinned whether an open stream may refer to them
+  public void replaced(long bytes, boolean isPinned) {
+    stateMark.addAndGet(bytes);
+    if (newestStream != 0) {
+      synchronized (this) {
+        streams.pin(isPinned ? bytes : 0);
+        closeForReplacedRows();
+      }
     }
   }
 
-  /// Like [#replaced], for rows whose size is known only later. The returned consumer takes it, and
-  /// counts it for the streams that are open now.
-  public synchronized LongConsumer replacedNow() {
-    List<Charge> open = List.copyOf(streams.keySet());
+  /// Like [#replaced], for pinned rows whose size is known only later. The returned consumer takes
+  /// it, and counts it for the streams of the states before this call.
+  public LongConsumer replacedNow() {
+    long mark = stateMark.incrementAndGet(); // tells the states before and after apart
     return bytes -> {
       synchronized (this) {
-        open.forEach(stream -> streams.computeIfPresent(stream, (_, start) -> start - bytes));
-        replaced(0);
+        long measuredMark = stateMark.addAndGet(bytes);
+        streams.pinForStreamsBefore(mark, bytes);
+        closeForReplacedRows();
+        // The state still counts these rows as its own, so the next change checks the limit.
+        streams.extendGapsAround(mark, measuredMark);
       }
     };
+  }
+
+  private void closeForReplacedRows() {
+    while (streams.isExceeded()) {
+      streams.oldest().close();
+    }
   }
 
   private void closeStalled() {
@@ -308,7 +343,7 @@ public final class OutputBudget {
         if (!ended) {
           ended = true;
           waiting.remove(this);
-          if (streams.remove(this) != null && streams.isEmpty()) {
+          if (streams.end(this) && streams.isEmpty()) {
             newestStream = 0;
           }
           long freed = leave(shared);

@@ -60,7 +60,7 @@ class MemoryPlanTest {
         fillOpenRequests(plan);
         long others = fixedBytes(plan, servers, clients) + plan.openRequests().usedBytes();
 
-        assertThat(others + stored + plan.replacedRowsBytes()).isLessThan(heap);
+        assertThat(others + stored + plan.replacedRowsBytes(heap)).isLessThan(heap);
         assertThat(others + plan.stateBytes(alone) * servers + plan.bytes(HeapShare.REPLACED_ROWS))
             .as("after the state has grown to its limit")
             .isLessThan(heap);

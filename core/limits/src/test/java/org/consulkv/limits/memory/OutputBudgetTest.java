@@ -14,7 +14,7 @@ class OutputBudgetTest {
   private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private long nowNanos;
-  private final OutputBudget budget = new OutputBudget(100, () -> 200, new ManualClock());
+  private final OutputBudget budget = new OutputBudget(100, _ -> 200, new ManualClock());
   private final List<String> closed = new ArrayList<>();
 
   private final class ManualClock implements Clock {

@@ -2,6 +2,7 @@ package org.consulkv.state.codec;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
+import java.util.function.LongConsumer;
 import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,15 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread.
 public final class MessageReader {
 
+  /// The approximate memory of a text or of bytes without its content, and of a record, each with
+  /// the reference to it.
+  private static final int ARRAY_BYTES = 48;
+
+  private static final int RECORD_BYTES = 64;
+
+  private static final ScopedValue<LongConsumer> METER = ScopedValue.newInstance();
+
+  private final @Nullable LongConsumer meter = METER.isBound() ? METER.get() : null;
   private final CodedInputStream in;
   private int depth;
   private @Nullable TextPool texts;
@@ -20,6 +30,20 @@ public final class MessageReader {
 
   public MessageReader(CodedInputStream in) {
     this.in = in;
+  }
+
+  /// Runs a step, and reports the memory of what its readers build, which can be more than ten
+  /// times the length of a message. The content of bytes is left out, because it is only copied.
+  ///
+  /// @param meter gets the bytes of each new object; throws to stop the reader
+  public static void metered(LongConsumer meter, Runnable step) {
+    ScopedValue.where(METER, meter).run(step);
+  }
+
+  private void count(long bytes) {
+    if (meter != null) {
+      meter.accept(bytes);
+    }
   }
 
   /// Takes repeated texts from the pool, and returns this reader.
@@ -53,15 +77,18 @@ public final class MessageReader {
 
   public String text() throws IOException {
     String text = in.readString();
+    count((long) ARRAY_BYTES + text.length());
     return texts == null ? text : texts.share(text);
   }
 
   public Bytes bytes() throws IOException {
+    count(ARRAY_BYTES);
     return Bytes.owning(in.readByteArray());
   }
 
   /// Starts a nested message, and returns the value to pass to [#leave] at its end.
   public int enter() throws IOException {
+    count(RECORD_BYTES);
     return in.pushLimit(in.readRawVarint32());
   }
 

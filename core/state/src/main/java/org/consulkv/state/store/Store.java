@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
@@ -82,6 +83,7 @@ public final class Store implements StateMachine<Outcome> {
 
   private volatile Consumer<Change> observer = _ -> {};
   private volatile Consumer<RemovedTree<?>> treeObserver = _ -> {};
+  private volatile LongConsumer discardObserver = _ -> {};
   private volatile Consumer<ExpiryTables.LoggedClock> clockObserver = _ -> {};
 
   public Store() {
@@ -177,6 +179,11 @@ public final class Store implements StateMachine<Outcome> {
   /// just before the removal becomes visible.
   public void observeTrees(Consumer<RemovedTree<?>> action) {
     treeObserver = action;
+  }
+
+  /// Sets the action that gets the memory of all rows, just before a restore replaces them.
+  public void observeDiscards(LongConsumer action) {
+    discardObserver = action;
   }
 
   /// Sets the action that runs on the apply thread after a purge.
@@ -375,6 +382,7 @@ public final class Store implements StateMachine<Outcome> {
   private void notifyObservers(Transaction txn, Snapshot next, List<RemovedTree<?>> large) {
     if (txn.replaced()) {
       changes.restart(next.index());
+      discardObserver.accept(database.bytes());
     }
     if (next.lastIndex(ExpiryTables.CLOCK) != snapshot().lastIndex(ExpiryTables.CLOCK)) {
       ExpiryTables.clock(next).ifPresent(clockObserver);

@@ -13,6 +13,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.cluster.operator.ScheduleStatus;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.log.Consistency;
@@ -56,10 +57,16 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         request.query().has(Parameter.STALE) ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
     var save = new SnapshotOperations.Save(request.query().first(Parameter.FORMAT_SNAPSHOT));
-    reading.run(request, options, save, (export, answered) -> send(request, answered, export));
+    var source = OutputBudget.Shared.ofState(OutputBudget.PROCESS.stateMark());
+    reading.run(
+        request, options, save, (export, answered) -> send(request, answered, export, source));
   }
 
-  private void send(ApiRequest request, ReadOptions options, SnapshotOperations.Export export) {
+  private void send(
+      ApiRequest request,
+      ReadOptions options,
+      SnapshotOperations.Export export,
+      OutputBudget.Shared source) {
     Response reply = request.reply(200).header(Response.CONTENT_TYPE, "application/x-gzip");
     if (!export.omitted().isEmpty()) {
       var lines = new StringJoiner(" | ");
@@ -67,7 +74,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
       reply.header(OMITTED, lines.toString());
     }
     reading.queryHeaders(reply, options, export.archive().meta().index());
-    request.send(reply.longBody(export.archive()::writeTo).uncompressed());
+    request.send(reply.longBody(export.archive()::writeTo, source).uncompressed());
   }
 
   /// Reads a parameter that is absent, empty, `true` or `false`.

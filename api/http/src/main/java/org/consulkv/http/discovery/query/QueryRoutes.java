@@ -32,11 +32,11 @@ import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.Action;
-import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
+import org.consulkv.state.HeapSize;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.telemetry.metrics.SampleMetric;
 import org.jspecify.annotations.Nullable;
@@ -211,33 +211,38 @@ public record QueryRoutes(ReadHandler reading) {
     }
     var execute = new QueryOperations.Execute(name(request, EXECUTE), executeOptions);
 
+    long stateMark = OutputBudget.PROCESS.stateMark();
     reading.run(
         request,
         reading.cached(request, options, execute),
         execute,
-        (found, answered) -> answerExecuted(request, answered, found));
+        (found, answered) -> answerExecuted(request, answered, found, stateMark));
   }
 
   private void answerExecuted(
-      ApiRequest request, ReadOptions options, Optional<QueryResult> found) {
+      ApiRequest request, ReadOptions options, Optional<QueryResult> found, long stateMark) {
     if (found.isEmpty()) {
       request.send(request.reply(404).plainText(NOT_FOUND));
       return;
     }
     QueryResult result = found.get();
     var execution = new Execution(result, CatalogParameters.addresses(request), options);
-    boolean pretty = request.pretty();
-
-    long instances = result.nodes().size();
     Response head = head(request, options);
-    request.send(
-        (result.belowThreshold() ? head.header(Headers.BELOW_THRESHOLD, "true") : head)
-            .headerLines(Headers.JSON)
-            .body(
-                request.exchange().allocator(),
-                ResponseFormat.JSON_BYTES + instances * ResponseFormat.ELEMENT_BYTES,
-                out -> Json.write(out, pretty, json -> EXECUTION.write(json, execution)),
-                new OutputBudget.Shared(result, instances * INSTANCE_BYTES)));
+    request.json(
+        result.belowThreshold() ? head.header(Headers.BELOW_THRESHOLD, "true") : head,
+        ResponseFormat.JSON_BYTES + result.nodes().size() * ResponseFormat.ELEMENT_BYTES,
+        () -> memoryOf(request, result, stateMark),
+        json -> EXECUTION.write(json, execution));
+  }
+
+  /// Instances that another agent has sent are copies, which no state counts.
+  private static OutputBudget.Shared memoryOf(
+      ApiRequest request, QueryResult result, long stateMark) {
+    List<?> instances = result.nodes();
+    return request.api().isServer()
+            && result.datacenter().equals(request.api().config().datacenter())
+        ? new OutputBudget.Shared(result, (long) instances.size() * INSTANCE_BYTES, stateMark)
+        : new OutputBudget.Shared(instances, HeapSize.of(instances));
   }
 
   private Response head(ApiRequest request, ReadOptions options) {

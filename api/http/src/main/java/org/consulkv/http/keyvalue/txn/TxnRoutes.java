@@ -14,6 +14,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -90,12 +91,14 @@ public final class TxnRoutes {
               return;
             }
           }
+          long stateMark = OutputBudget.PROCESS.stateMark();
           request.run(
               new TxnOperations.Run(transaction, request.query().first(Parameter.MESSAGE)),
               result ->
                   request.json(
                       reply(request, result),
                       TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
+                      () -> OutputBudget.Shared.ofState(stateMark),
                       json -> TxnJson.written(json, result)));
         });
   }
@@ -103,12 +106,14 @@ public final class TxnRoutes {
   private void read(ApiRequest request, TxnCommand transaction) {
     long startNanos = System.nanoTime();
     ReadOptions options = reading.options(request);
+    long stateMark = OutputBudget.PROCESS.stateMark();
     BiConsumer<TxnResult, ReadOptions> answer =
         (result, answered) -> {
           readTime.record(System.nanoTime() - startNanos);
           request.json(
               reading.leaderHeaders(reply(request, result), answered).readOnly(),
               TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
+              () -> OutputBudget.Shared.ofState(stateMark),
               json -> TxnJson.read(json, result, NO_INDEX));
         };
 

@@ -51,7 +51,9 @@ public final class QueryEvaluator {
   /// A result that accounts for its memory while it is sent.
   public interface Measured {
     /// Receives the estimated memory, without that of the rows, before the result is shared.
-    void measured(long bytes);
+    ///
+    /// @param stateMark the [OutputBudget#stateMark] before the evaluation
+    void measured(long bytes, long stateMark);
 
     /// Receives the memory of the rows, if they are not those of a server's state. The server
     /// counts its rows when it replaces them.
@@ -98,6 +100,7 @@ public final class QueryEvaluator {
   static <R> Evaluation<R> measure(
       BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, QueryLength length) {
     var meter = new RowMeter(length == QueryLength.SHORT ? SHORT_ROWS : MAX_ROWS);
+    long stateMark = OutputBudget.PROCESS.stateMark();
     try {
       Snapshot metered = snapshot.metered(meter);
       Indexed<R> result =
@@ -106,7 +109,7 @@ public final class QueryEvaluator {
               : query.evaluate(metered, watches);
       long rows = meter.stop();
       if (result.value() instanceof Measured value) {
-        value.measured(rows * ROW_BYTES);
+        value.measured(rows * ROW_BYTES, stateMark);
         if (length == QueryLength.LONG) {
           value.prepare();
         }

@@ -5,8 +5,8 @@ import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.state.Change;
 import org.consulkv.state.RemovedTree;
 
-/// Reports replaced rows to the [OutputBudget] if they are older than a response that is being
-/// streamed: its snapshot keeps them in memory, although the state no longer contains them.
+/// Reports replaced rows to the [OutputBudget]. Those that are older than a response that is being
+/// streamed are pinned: its snapshot keeps them in memory, although the state no longer has them.
 ///
 /// Threading: confined to the apply thread.
 public final class PinnedRows {
@@ -26,17 +26,17 @@ public final class PinnedRows {
     tree.onMeasured(totals -> replaced.accept(totals.bytes()));
   }
 
+  /// Counts all rows of a state that a restore has replaced.
+  public void replaced(long stateBytes) {
+    budget.replaced(stateBytes, true);
+  }
+
   public void changed(Change change) {
     long stream = budget.newestStream();
-    if (stream == 0) {
-      return;
-    }
     if (stream != knownStream) {
       knownStream = stream;
       firstUnseenIndex = change.index();
     }
-    if (change.previousIndex() < firstUnseenIndex) {
-      budget.replaced(change.retainedBytes());
-    }
+    budget.replaced(change.retainedBytes(), change.previousIndex() < firstUnseenIndex);
   }
 }

@@ -1,8 +1,10 @@
 package org.consulkv.server.keyvalue.kv;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.state.Reservation;
 import org.consulkv.state.Snapshot;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeSet {
   /// Estimated length of an event without its key and value.
   private static final int EVENT_BYTES = 256;
+
+  /// The memory of a [KvChange] in a list.
+  private static final int CHANGE_BYTES = 48;
 
   private final Store store;
   private final ChangeView view;
@@ -81,6 +86,22 @@ public final class ChangeSet {
       bytes += bytesOf(entry.key(), entry);
     }
     return bytes > limitBytes;
+  }
+
+  /// The approximate memory apart from the state: the changes, and the entries that later ones
+  /// among them have replaced.
+  public long ownBytes() {
+    if (changes == null) {
+      return 0;
+    }
+    long bytes = (long) CHANGE_BYTES * changes.size();
+    Set<Key> later = new HashSet<>();
+    for (KvChange change : changes.reversed()) {
+      if (!later.add(change.key())) {
+        bytes += bytesOf(change.key(), change.entry());
+      }
+    }
+    return bytes;
   }
 
   /// The approximate length of an event.

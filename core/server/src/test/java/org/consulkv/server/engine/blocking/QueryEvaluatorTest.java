@@ -158,7 +158,7 @@ class QueryEvaluatorTest {
     BlockingQuery<QueryEvaluator.Measured> query =
         (snapshot, _) -> {
           snapshot.visit(1000);
-          return new Indexed<>(1, bytes::set);
+          return new Indexed<>(1, (measured, _) -> bytes.set(measured));
         };
 
     QueryEvaluator.evaluate(query, store.snapshot(), WatchSet.NONE, QueryLength.SHORT);

@@ -57,7 +57,7 @@ final class Result implements QueryEvaluator.Measured {
   }
 
   @Override
-  public void measured(long bytes) {
+  public void measured(long bytes, long stateMark) {
     valueBytes = bytes;
   }
 

@@ -142,23 +142,26 @@ final class SnapshotMethod implements Snapshots {
                 .run(admitted, restore, QueryOptions.DEFAULT)
                 .thenApply(_ -> to -> to.begin(Snapshots.reply("", 0, ReplicaStatus.Contact.NONE)));
       } else {
+        long stateMark = OutputBudget.PROCESS.stateMark();
         result =
             gateway
                 .run(
                     admitted,
                     SnapshotOperations.Save.NATIVE,
                     request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
-                .thenApply(export -> to -> save(export.archive(), admitted.envelope(), to));
+                .thenApply(
+                    export -> to -> save(export.archive(), stateMark, admitted.envelope(), to));
       }
       var _ = result.thenApply(outcome::complete).exceptionally(outcome::completeExceptionally);
     }
 
     /// The archive is written from a state that becomes older while the caller reads.
-    private void save(SnapshotArchive saved, Envelope envelope, Snapshots.Receiver to)
+    private void save(
+        SnapshotArchive saved, long stateMark, Envelope envelope, Snapshots.Receiver to)
         throws IOException {
       OutputBudget.Charge charge =
           OutputBudget.PROCESS.chargeStream(
-              envelope.callerId(), BUFFER_BYTES, OutputBudget.Shared.NONE);
+              envelope.callerId(), BUFFER_BYTES, OutputBudget.Shared.ofState(stateMark));
       try {
         Bytes reply =
             Snapshots.reply("", saved.meta().index(), methods.contact(envelope.freshness()));
