@@ -5,6 +5,7 @@ import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
@@ -21,9 +22,14 @@ public record CheckDependent(String checkId, SessionId session, long index) {
   public static final Table<CheckDependent> TABLE =
       Table.of(37, AgentlessCodec.CHECK_DEPENDENT, CheckDependent::index, ID);
 
+  /// Returns the rows of a check.
+  public static TreeScan<CheckDependent> of(StateView view, String checkId) {
+    return view.prefix(ID, Index.nameKey(checkId), WatchSet.NONE);
+  }
+
   /// The sessions that depend on a check.
   public static List<Session> sessionsOf(StateView view, String checkId) {
-    return view.prefix(ID, Index.nameKey(checkId), WatchSet.NONE).toList().stream()
+    return of(view, checkId).toList().stream()
         .flatMap(row -> view.first(SessionTable.ID, row.session(), WatchSet.NONE).stream())
         .toList();
   }

@@ -1,14 +1,19 @@
 package org.consulkv.server.engine.log;
 
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.state.Command;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.activity.ActivityCommand;
+import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckDependent;
 import org.consulkv.state.autopilot.AutopilotCommand;
 import org.consulkv.state.ca.CaCommand;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -21,6 +26,7 @@ import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.health.KeyHealthCommand;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvTable;
@@ -29,7 +35,6 @@ import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
-import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionTable;
@@ -130,12 +135,44 @@ final class CommandCost {
   /// Reports keep their order, as those of keys do.
   private static long of(AgentlessCommand command, StateView state) {
     return switch (command) {
-      case AgentlessCommand.Register register -> register.checks().size();
+      case AgentlessCommand.Register register -> of(register, state);
       case AgentlessCommand.Deregister removal ->
-          of(new CatalogCommand.Deregister(AgentlessNode.NAME, removal.serviceId(), ""), state);
-      case AgentlessCommand.Report report -> Math.min(report.results().size(), COSTLY - 1);
-      case AgentlessCommand.RemoveFailed _ -> 1; // the leader limits the batch
+          serviceOf(AgentlessNode.NAME, removal.serviceId(), state);
+      case AgentlessCommand.Report report ->
+          Math.min(sum(report.results().stream(), result -> of(result, state)), COSTLY - 1);
+      case AgentlessCommand.RemoveFailed removal ->
+          sum(
+              removal.failures().stream()
+                  .flatMap(it ->
+                      state
+                          .first(
+                              CatalogTables.CHECK_ID,
+                              AgentlessNode.scoped(it.checkId()),
+                              WatchSet.NONE)
+                          .stream()),
+              check -> serviceOf(AgentlessNode.NAME, check.serviceId(), state));
     };
+  }
+
+  /// A registration may restart or remove each check of its instance.
+  private static long of(AgentlessCommand.Register register, StateView state) {
+    return register.checks().size()
+        + register
+            .service()
+            .map(service -> serviceOf(AgentlessNode.NAME, service.id(), state))
+            .orElseGet(
+                () -> sum(register.checks().stream(), check -> dependentsOf(check.id(), state)));
+  }
+
+  private static long of(CheckResult result, StateView state) {
+    if (result.status().equals(Check.PASSING)) {
+      return 1;
+    }
+    return 1
+        + AgentlessCheck.find(state, result.ownId())
+            .filter(check -> check.statusFor(result).equals(Check.CRITICAL))
+            .map(check -> dependentsOf(check.definition().id(), state))
+            .orElse(0L);
   }
 
   private static long of(HistoryCommand command) {
@@ -190,10 +227,11 @@ final class CommandCost {
       case CatalogCommand.Register register ->
           register.checks().size()
               + (anyFails(register.checks()) ? sessionsOf(register.node().name(), state) : 0);
-      case CatalogCommand.Deregister removal ->
-          removal.serviceId().isEmpty() && removal.checkId().isEmpty()
-              ? entriesOf(removal.node(), state)
-              : serviceOf(removal.node(), removal.serviceId(), state);
+      case CatalogCommand.Deregister removal when !removal.serviceId().isEmpty() ->
+          serviceOf(removal.node(), removal.serviceId(), state);
+      case CatalogCommand.Deregister removal when !removal.checkId().isEmpty() ->
+          1 + endedBy(removal.node(), removal.checkId(), state);
+      case CatalogCommand.Deregister removal -> entriesOf(removal.node(), state);
     };
   }
 
@@ -220,7 +258,9 @@ final class CommandCost {
             case TxnOp.ServiceOp op ->
                 deletes(op.verb()) ? serviceOf(op.service().node(), op.service().id(), state) : 0;
             case TxnOp.CheckOp op ->
-                deletes(op.verb()) || fails(op.check()) ? sessionsOf(op.check().node(), state) : 0;
+                deletes(op.verb()) || fails(op.check())
+                    ? endedBy(op.check().node(), op.check().id(), state)
+                    : 0;
             case TxnOp.UnknownVerb _ -> 0;
           };
     }
@@ -243,20 +283,38 @@ final class CommandCost {
 
   private static long serviceOf(String node, String serviceId, StateView state) {
     var service = new NodeScopedId(node, serviceId);
-    return count(state.all(CatalogTables.CHECK_NODE_SERVICE, service, WatchSet.NONE))
-        + sessionsOf(node, state);
+    TreeScan<Check> checks = state.all(CatalogTables.CHECK_NODE_SERVICE, service, WatchSet.NONE);
+    return AgentlessNode.is(state, node)
+        ? sum(checks.stream(), check -> 1 + dependentsOf(check.id(), state))
+        : count(checks) + sessionsOf(node, state);
   }
 
-  /// Counts the sessions that a failed or removed check of the node may end, and their locks. On
-  /// the virtual node, a check finds its sessions without visiting the others.
+  /// Counts the sessions and locks that the failure or removal of one check may end.
+  private static long endedBy(String node, String checkId, StateView state) {
+    return AgentlessNode.is(state, node) ? dependentsOf(checkId, state) : sessionsOf(node, state);
+  }
+
+  /// Counts the sessions that a failed or removed check of an ordinary node visits, and their
+  /// locks. Zero for the virtual node, whose checks visit only [their own][#dependentsOf].
   private static long sessionsOf(String node, StateView state) {
-    if (AgentlessNode.hasName(node)) {
-      return 0;
-    }
-    TreeScan<Session> sessions = state.all(SessionTable.NODE, node, WatchSet.NONE);
+    return AgentlessNode.is(state, node)
+        ? 0
+        : sum(
+            state.all(SessionTable.NODE, node, WatchSet.NONE).stream(),
+            session -> 1 + locksOf(session.id(), state));
+  }
+
+  /// Counts the sessions that depend on an agentless check, and their locks.
+  private static long dependentsOf(String checkId, StateView state) {
+    return sum(
+        CheckDependent.of(state, checkId).stream(), row -> 1 + locksOf(row.session(), state));
+  }
+
+  /// Stops when the sum has reached [#COSTLY].
+  private static <T> long sum(Stream<T> items, ToLongFunction<T> rowsOf) {
     long rows = 0;
-    for (Session next = sessions.next(); next != null && rows < COSTLY; next = sessions.next()) {
-      rows += 1 + locksOf(next.id(), state);
+    for (Iterator<T> rest = items.iterator(); rows < COSTLY && rest.hasNext(); ) {
+      rows += rowsOf.applyAsLong(rest.next());
     }
     return rows;
   }

@@ -6,6 +6,7 @@ import static org.consulkv.server.engine.log.CommandCost.COSTLY;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
@@ -14,12 +15,23 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.Command;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.CheckFailure;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Registrant;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.SyncCommand;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
+import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
@@ -74,6 +86,59 @@ class CommandCostTest {
     assertThat(List.of(cost(destroy), cost(deregister))).allMatch(cost -> cost < 10);
     IntStream.range(0, COSTLY).forEach(i -> node.lock("lock/" + i, session.text()));
     assertThat(List.of(cost(destroy), cost(deregister))).containsOnly(COSTLY);
+  }
+
+  @Test
+  void anAgentlessCheckCostsOnlyTheSessionsThatDependOnIt() {
+    register("held");
+    register("other");
+    var asked =
+        new NewSession(
+            AgentlessNode.NAME, "", Duration.ZERO, "", "", List.of(), List.of(), List.of("held"));
+    SessionId session =
+        node.server
+            .capability(Sessions.class)
+            .create(asked, Caller.SYSTEM, node.server.writes())
+            .join();
+    IntStream.range(0, COSTLY).forEach(i -> node.lock("lock/" + i, session.text()));
+
+    assertThat(endingCheck("held")).allMatch(command -> cost(command) == COSTLY);
+    assertThat(endingCheck("other")).allMatch(command -> cost(command) < 10);
+    assertThat(cost(report("held", Check.CRITICAL))).isEqualTo(COSTLY - 1);
+    assertThat(cost(report("held", Check.PASSING))).isOne();
+    assertThat(cost(report("other", Check.CRITICAL))).isOne();
+  }
+
+  /// Registers an agentless instance with a passing check of the same id.
+  private void register(String id) {
+    var own =
+        new OwnCheck(
+            OwnCheck.SERVERS, "ttl", "", Bytes.utf8("{}"), Duration.ofHours(1), Check.PASSING);
+    var check = new AgentlessCheck.Definition(id, id, "", id, "", "", own, Duration.ZERO, 0);
+    node.server.writes().propose(registration(id, List.of(check))).join();
+  }
+
+  private static Command registration(String id, List<AgentlessCheck.Definition> checks) {
+    return new AgentlessCommand.Register(
+        "dc1", Optional.of(Service.of("", id, "web", 80)), checks, true, 0, Registrant.UNKNOWN);
+  }
+
+  private static List<Command> endingCheck(String id) {
+    return List.of(
+        registration(id, List.of()),
+        new AgentlessCommand.Deregister(id, "web", 0),
+        new AgentlessCommand.RemoveFailed(List.of(new CheckFailure(id, 0, 0))),
+        new CatalogCommand.Deregister(AgentlessNode.NAME, id, ""),
+        new CatalogCommand.Deregister(AgentlessNode.NAME, "", id),
+        new TxnCommand(
+            List.of(
+                new TxnOp.CheckOp(CatalogVerb.DELETE, Check.of(AgentlessNode.NAME, id, id, "")))));
+  }
+
+  private Command report(String id, String status) {
+    AgentlessCheck check =
+        node.store.snapshot().first(AgentlessCheck.ID, id, WatchSet.NONE).orElseThrow();
+    return new AgentlessCommand.Report(List.of(new CheckResult(check.registration(), status, "")));
   }
 
   @Test
