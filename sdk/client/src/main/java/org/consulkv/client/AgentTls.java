@@ -79,6 +79,8 @@ final class AgentTls {
       SSLContext context = SSLContext.getInstance("TLS");
       var verifier = new Verifier(verifies ? trust(environment) : null, serverName, hosts);
       context.init(keys(), new TrustManager[] {verifier}, null);
+      // A resumed session skips the certificate, which may have expired. 0 would mean no limit.
+      context.getClientSessionContext().setSessionTimeout(1);
       http.sslContext(context);
       if (serverName.matches("[A-Za-z0-9.-]*[A-Za-z]")) {
         SSLParameters parameters = context.getDefaultSSLParameters();
