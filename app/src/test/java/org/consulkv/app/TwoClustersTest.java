@@ -1,8 +1,11 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two clusters with the same datacenter name. The key `owner` has the name of each one's server.
 @Timeout(180)
@@ -170,6 +175,25 @@ class TwoClustersTest {
     TestAgent elsewhere = server("elsewhere", joining(client));
     await(client, OWNER, "200 elsewhere");
     await(elsewhere, MEMBERS, "client");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "&stale"})
+  void aRebuiltClusterEndsTheBlockingQueriesOfAClient(String consistency) throws IOException {
+    TestAgent first = server("first", "");
+    TestAgent client = client("client", joining(first));
+    await(client, OWNER, "200 first");
+    String target = OWNER + consistency + "&index=1000000&wait=10m";
+    try (var waiting = new Socket(InetAddress.getLoopbackAddress(), client.port)) {
+      waiting.setSoTimeout(60_000);
+      waiting.getOutputStream().write(("GET " + target + " HTTP/1.0\r\n\r\n").getBytes(US_ASCII));
+      assertThat(client.get(target.replace("10m", "1s"))).isEqualTo("200 first");
+      first.stop();
+
+      start("empty", "server = true bootstrap = true node_name = \"first\"" + portsOf(first));
+
+      assertThat(waiting.getInputStream().read()).isPositive();
+    }
   }
 
   @Test

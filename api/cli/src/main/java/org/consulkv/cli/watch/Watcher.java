@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.json.JsonError;
@@ -18,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Repeats a blocking query, and calls a handler whenever the response has changed.
 ///
+/// An index means nothing in a cluster that has replaced the former one, where a query would sleep
+/// through all changes below it. That can happen without a failed request: while the handler runs,
+/// or behind a load balancer. So each long wait follows a short one that has found no change.
+///
 /// Threading: confined to one thread. [#run] returns when the handler ends the watch or the thread
 /// is interrupted.
 public final class Watcher {
+  private static final String SHORT_WAIT = "5s";
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(3);
 
@@ -36,6 +42,7 @@ public final class Watcher {
 
   private int failures;
   private boolean started;
+  private boolean mayWaitLong;
 
   /// Receives an error message for each failed attempt.
   public interface ErrorOutput {
@@ -71,8 +78,11 @@ public final class Watcher {
   private boolean poll() throws IOException, InterruptedException {
     String previous = cursor;
     String current;
+    boolean waitsBriefly = query.isOrdered() && !cursor.isEmpty() && !mayWaitLong;
+    Request request = query.request(client, cursor);
+    request.paramIf(waitsBriefly, "wait", SHORT_WAIT);
     try (WatchResult result = query.newResult()) {
-      try (Response response = query.request(client, cursor).send()) {
+      try (Response response = request.send()) {
         current = query.cursor(response);
         query.receive(response, result);
       }
@@ -82,6 +92,7 @@ public final class Watcher {
                   < 0;
       cursor = wentBack ? "" : current;
       boolean isNew = query.isEvents() ? selectUnseen(result, previous) : recordIfChanged(result);
+      mayWaitLong = waitsBriefly && !isNew;
       return !isNew || handler.handle(current, result);
     }
   }

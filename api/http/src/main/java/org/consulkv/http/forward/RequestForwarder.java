@@ -71,6 +71,9 @@ public final class RequestForwarder implements Forwarder {
   /// The answers to blocking queries that wait on any server of a datacenter, with its name.
   private final Map<CompletableFuture<?>, String> waiting = new ConcurrentHashMap<>();
 
+  /// When this agent has last noticed that the history of a datacenter was replaced, by its name.
+  private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
+
   /// @param mayBlock runs blocking work
   public RequestForwarder(Agent agent, WaitTimes waits, Executor mayBlock) {
     this.agent = agent;
@@ -87,6 +90,7 @@ public final class RequestForwarder implements Forwarder {
   private void timelineChanged(String datacenter, Timelines.Change change) {
     if (change != Timelines.Change.NEW_SERVER) {
       String name = datacenter.isEmpty() ? agent.config().node().datacenter() : datacenter;
+      replacedNanos.put(name, System.nanoTime());
       waiting.forEach((answer, target) -> {
         if (target.equals(name)) {
           answer.completeExceptionally(new TimelineChanged());
@@ -120,6 +124,7 @@ public final class RequestForwarder implements Forwarder {
     private final @Nullable WriteAttempt attempt;
 
     private boolean hasAskedOthers;
+    private boolean isRepeatedWithoutWait;
 
     /// The exchange is looked up late, because [#knows] may be called before the body has arrived.
     HttpRelay(ApiRequest request) {
@@ -207,11 +212,17 @@ public final class RequestForwarder implements Forwarder {
                   () -> retryable.endingWithTerm(attempt, router.send(to, call))));
     }
 
+    /// Ends a wait with [TimelineChanged], also if that has happened before the request was
+    /// forwarded, as while it waited on a view.
     @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
     private <T> CompletableFuture<T> tracked(Destination to, CompletableFuture<T> answer) {
       if (!request.isWrite() && blocks() && to instanceof Destination.Datacenter(String name)) {
         waiting.put(answer, name);
         AsyncErrors.whenDone(answer, (_, _) -> waiting.remove(answer));
+        Long replaced = replacedNanos.get(name);
+        if (replaced != null && replaced - request.startNanos() > 0 && !isRepeatedWithoutWait) {
+          answer.completeExceptionally(new TimelineChanged());
+        }
       }
       return answer;
     }
@@ -326,6 +337,7 @@ public final class RequestForwarder implements Forwarder {
             .exchange()
             .loop()
             .execute(() -> {
+              isRepeatedWithoutWait = true;
               request.overrideParameter("wait", "1ms");
               super.relay(new Hop(hop.to(), router.nanos(), hop.isRead(), hop.holds()), () -> {});
             });
