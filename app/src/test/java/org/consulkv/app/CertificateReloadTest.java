@@ -48,7 +48,7 @@ class CertificateReloadTest {
     assertThat(newConnection()).startsWith("Saved");
 
     server.reload(settings("server", "new"));
-    assertThat(client.get("/v1/kv/a?raw")).as("the old CA is gone").startsWith("500");
+    assertThat(client.get("/v1/kv/a?raw")).as("over the old connection").isEqualTo("200 b");
     assertThat(newConnection()).startsWith("1 ");
 
     client.reload(clientSettings("client", "new"));

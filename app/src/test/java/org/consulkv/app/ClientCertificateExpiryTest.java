@@ -16,7 +16,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.consulkv.base.tls.CertificateVerifier;
-import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.tls.Identity;
 import org.junit.jupiter.api.Test;
@@ -70,22 +69,33 @@ class ClientCertificateExpiryTest {
   }
 
   @Test
-  void aReloadClosesOnlyTheConnectionsOfARemovedAuthority() throws Exception {
+  void aReloadThatRemovesAnAuthorityAffectsOnlyNewConnections() throws Exception {
+    SSLContext removed = context(other.issue("removed"));
     try (TestAgent one = new TestAgent(settings(authority, other));
-        SSLSocket stays = connect(one, context(authority.issue("stays")), "TLSv1.3");
-        SSLSocket goes = connect(one, context(other.issue("goes")), "TLSv1.3");
-        SSLSocket waits = connect(one, context(other.issue("waits")), "TLSv1.3")) {
-      assertThat(write(stays, "a")).isEqualTo(OK);
-      assertThat(write(goes, "a")).isEqualTo(OK);
-      send(waits, "/v1/agent/check/pass/here?presence");
-      Await.until(() -> one.get("/v1/agent/checks").contains("passing"));
+        SSLSocket open = connect(one, removed, "TLSv1.3")) {
+      assertThat(write(open, "a")).isEqualTo(OK);
 
       one.reload(settings(authority));
 
-      assertThat(write(goes, "a")).isEqualTo(REFUSED);
-      var _ = waits.getInputStream().readAllBytes();
-      assertThat(write(stays, "a")).isEqualTo(OK);
-      assertThat(one.get("/v1/agent/checks")).as("no loss of presence").contains("passing");
+      assertThat(write(open, "a")).isEqualTo(OK);
+      try (SSLSocket resumed = connect(one, removed, "TLSv1.3")) {
+        assertThat(write(resumed, "a")).isEqualTo(REFUSED);
+      }
+    }
+  }
+
+  @Test
+  void anExpiryEndsAPresenceRequestWithoutALossOfPresence() throws Exception {
+    try (TestAgent one = new TestAgent(settings(authority))) {
+      try (SSLSocket warmUp = connect(one, context(authority.issue("valid")), "TLSv1.3")) {
+        assertThat(write(warmUp, "valid")).isEqualTo(OK);
+      }
+      SSLContext expiring = context(authority.issueFor(LIFETIME, "client"));
+      try (SSLSocket waits = connect(one, expiring, "TLSv1.3")) {
+        send(waits, "/v1/agent/check/pass/here?presence");
+        assertThat(waits.getInputStream().readAllBytes()).asString(US_ASCII).startsWith(OK);
+      }
+      assertThat(one.get("/v1/agent/checks")).contains("passing");
     }
   }
 

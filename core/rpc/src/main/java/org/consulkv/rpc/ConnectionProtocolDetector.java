@@ -19,7 +19,6 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.AddressFormat;
@@ -86,21 +85,20 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   static void accept(
       ChannelPipeline pipeline,
       RpcMethods methods,
-      Supplier<Optional<RpcTls>> currentTls,
+      Optional<RpcTls> tls,
       RpcLimits limits,
       FairQueue streams,
       @Nullable EventLoopGroup streamLoops) {
-    Optional<RpcTls> tls = currentTls.get();
     pipeline.addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     if (methods.otherProtocol().orElse(null) instanceof ForeignProtocol other) {
       pipeline.addLast(
           new ForeignProtocolDetector(
-              other, new ForeignConnection(pipeline, currentTls, limits, streams)));
+              other, new ForeignConnection(pipeline, tls, limits, streams)));
     }
     tls.ifPresent(encryption ->
         pipeline.addLast(
             new OptionalTlsHandler(encryption, limits.handshakeTimeout()),
-            CallerRoleCheck.guard(encryption, currentTls)));
+            encryption.callerGuard()));
     pipeline.addLast(new ConnectionProtocolDetector(methods, tls, limits, streams, streamLoops));
   }
 

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.rpc.CallerRole;
@@ -19,21 +18,16 @@ import org.consulkv.ports.rpc.RpcPeer;
 /// Threading: confined to the event loop of the connection.
 public final class ForeignConnection {
   private final ChannelPipeline pipeline;
-  private final Supplier<Optional<RpcTls>> currentTls;
-  private final Optional<RpcTls> tls; // when the connection was accepted
+  private final Optional<RpcTls> tls;
   private final RpcLimits limits;
   private final FairQueue streams;
   private boolean anonymous;
 
   /// @param streams one permit per stream that may be open
   public ForeignConnection(
-      ChannelPipeline pipeline,
-      Supplier<Optional<RpcTls>> currentTls,
-      RpcLimits limits,
-      FairQueue streams) {
+      ChannelPipeline pipeline, Optional<RpcTls> tls, RpcLimits limits, FairQueue streams) {
     this.pipeline = pipeline;
-    this.currentTls = currentTls;
-    tls = currentTls.get();
+    this.tls = tls;
     this.limits = limits;
     this.streams = streams;
   }
@@ -74,7 +68,7 @@ public final class ForeignConnection {
     pipeline.addLast(
         new CloseNotifyFilter(),
         OptionalTlsHandler.encryption(pipeline.channel(), engine, limits.handshakeTimeout()),
-        CallerRoleCheck.guard(tls.orElseThrow(), currentTls));
+        tls.orElseThrow().callerGuard());
     return true;
   }
 

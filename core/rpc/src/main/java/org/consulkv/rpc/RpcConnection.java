@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.net.SourceAddress;
@@ -55,7 +54,6 @@ final class RpcConnection {
   private final InetSocketAddress to;
   private final EventLoop loop;
   private final @Nullable RpcTls tls;
-  private final Supplier<Optional<RpcTls>> currentTls;
   private final RpcLimits limits;
   private final Consumer<RpcConnection> ended;
 
@@ -79,8 +77,6 @@ final class RpcConnection {
   private int idleIntervals;
   private int silentIntervals;
 
-  /// @param tls the settings of the handshake; null for plaintext
-  /// @param currentTls the settings that must go on trusting the server
   /// @param check null to send calls as soon as the connection is open
   /// @param ended called on the loop before the calls fail, so that no further calls use this
   ///   connection
@@ -89,14 +85,12 @@ final class RpcConnection {
       InetSocketAddress to,
       EventLoop loop,
       @Nullable RpcTls tls,
-      Supplier<Optional<RpcTls>> currentTls,
       RpcLimits limits,
       @Nullable PeerCheck check,
       Consumer<RpcConnection> ended) {
     this.to = to;
     this.loop = loop;
     this.tls = tls;
-    this.currentTls = currentTls;
     this.limits = limits;
     this.ended = ended;
     if (check == null) {
@@ -196,7 +190,12 @@ final class RpcConnection {
     if (tls != null) {
       var encryption = new SslHandler(tls.outgoing());
       encryption.setHandshakeTimeoutMillis(2 * limits.connectTimeout().toMillis());
-      pipeline.addLast(encryption, guard(tls));
+      pipeline.addLast(
+          encryption,
+          new CertificateGuard(
+              tls.callers()::verifyServer,
+              HandshakeFailures.OUTGOING,
+              _ -> end("the certificate of the server is no longer trusted")));
       var _ =
           encryption
               .handshakeFuture()
@@ -216,15 +215,6 @@ final class RpcConnection {
         .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED_WRITES, true))
         .addLast(new LengthFieldBasedFrameDecoder(limits.messageBytes() + 1024, 0, 4, 0, 4))
         .addLast(new ResponseHandler());
-  }
-
-  private CertificateGuard<?> guard(RpcTls opened) {
-    return new CertificateGuard<Optional<RpcTls>>(
-        currentTls,
-        (settings, chain) ->
-            settings.filter(RpcTls::verifyOutgoing).orElse(opened).callers().verifyServer(chain),
-        HandshakeFailures.OUTGOING,
-        _ -> end("the certificate of the server is no longer trusted"));
   }
 
   private void connected() {

@@ -187,7 +187,6 @@ public final class RpcConnections implements RpcClient {
         to.address(),
         loop,
         tlsFor(to),
-        tls,
         limits,
         peerCheck,
         ended -> connections.remove(to, ended));

@@ -54,7 +54,7 @@ public final class RpcServer implements AutoCloseable {
 
   /// Starts to listen.
   ///
-  /// @param tls the current settings, which the certificates of open connections must satisfy too
+  /// @param tls read again for every connection
   /// @throws IOException if the address cannot be bound
   public static RpcServer start(
       InetSocketAddress bind, RpcMethods methods, Supplier<Optional<RpcTls>> tls, RpcLimits limits)
@@ -88,7 +88,7 @@ public final class RpcServer implements AutoCloseable {
                     connections.add(channel);
                     methods.connectionAccepted();
                     ConnectionProtocolDetector.accept(
-                        channel.pipeline(), methods, tls, limits, streams, streamLoops);
+                        channel.pipeline(), methods, tls.get(), limits, streams, streamLoops);
                   }
                 })
             .bind(bind);

@@ -103,6 +103,23 @@ public record RpcTls(
     return engine;
   }
 
+  /// The handler that follows the encryption of an incoming connection, in any protocol.
+  CertificateGuard callerGuard() {
+    return new CertificateGuard(
+        this::verifyCaller,
+        HandshakeFailures.INCOMING,
+        channel -> {
+          var _ = channel.close();
+        });
+  }
+
+  private void verifyCaller(List<X509Certificate> chain) throws CertificateException {
+    if (!callers.admitsAnonymous() && callers.roleOf(chain) == CallerRole.ANONYMOUS) {
+      throw new CertificateException(
+          chain.getFirst().getSubjectX500Principal().getName() + " has expired, or is not trusted");
+    }
+  }
+
   /// The role of the caller after a handshake.
   CallerRole roleOf(SSLSession session) {
     try {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Connections between agents end when a certificate is no longer trusted.
+/// Connections between agents end when a certificate expires.
 @IntegrationTier
 class CertificateGuardTest {
   private static final Duration LIFETIME = Duration.ofSeconds(4);
@@ -85,25 +85,12 @@ class CertificateGuardTest {
   }
 
   @Test
-  void aServerClosesTheConnectionsOfARemovedAuthority() throws Exception {
+  void aReloadThatRemovesAnAuthorityAffectsOnlyNewConnections() throws Exception {
     CompletableFuture<Bytes> waiting = openCall();
+    stream();
     ofServer.set(tls(first.issue("server"), first));
-    assertEnds(call("echo"));
-    assertEnds(waiting);
-  }
-
-  @Test
-  void aCallerClosesItsConnectionsToARemovedAuthority() throws Exception {
-    CompletableFuture<Bytes> waiting = openCall();
+    assertThatThrownBy(this::stream).isInstanceOf(RpcException.class);
     ofClient.set(tls(second.issue("client"), second));
-    assertEnds(waiting);
-  }
-
-  @Test
-  void aReloadKeepsTrustedConnections() throws Exception {
-    CompletableFuture<Bytes> waiting = openCall();
-    ofServer.set(tls(second.issue("server"), second));
-    ofClient.set(tls(first.issue("client"), first));
     assertThat(call("echo").join()).isEqualTo(HELLO);
     answer.complete(HELLO);
     assertThat(waiting.join()).isEqualTo(HELLO);

@@ -69,7 +69,7 @@ class OptionalTlsHandlerTest {
     ConnectionProtocolDetector.accept(
         connection.pipeline(),
         methods,
-        () -> Optional.of(tls),
+        Optional.of(tls),
         RpcLimits.DEFAULT,
         ServerStreamHandler.slots(1),
         null);

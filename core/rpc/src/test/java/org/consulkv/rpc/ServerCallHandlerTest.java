@@ -54,7 +54,7 @@ class ServerCallHandlerTest {
     ConnectionProtocolDetector.accept(
         connection.pipeline(),
         methods,
-        Optional::empty,
+        Optional.empty(),
         RpcLimits.DEFAULT,
         ServerStreamHandler.slots(1),
         null);
@@ -81,7 +81,7 @@ class ServerCallHandlerTest {
     ConnectionProtocolDetector.accept(
         connection.pipeline(),
         methods,
-        Optional::empty,
+        Optional.empty(),
         RpcLimits.DEFAULT,
         ServerStreamHandler.slots(1),
         null);

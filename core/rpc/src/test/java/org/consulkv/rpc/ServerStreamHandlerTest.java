@@ -24,7 +24,7 @@ class ServerStreamHandlerTest {
     ConnectionProtocolDetector.accept(
         connection.pipeline(),
         methods,
-        Optional::empty,
+        Optional.empty(),
         RpcLimits.DEFAULT,
         ServerStreamHandler.slots(1),
         null);

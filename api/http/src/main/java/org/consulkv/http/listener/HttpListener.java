@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -144,7 +143,7 @@ public final class HttpListener implements AutoCloseable {
     return bound.stream().map(Channel::localAddress).toList();
   }
 
-  /// Sets the certificates for new connections, and closes those of clients that they do not trust.
+  /// Sets the certificates for new connections.
   public void certificates(ListenerTls fresh) {
     tls = fresh;
   }
@@ -244,7 +243,11 @@ public final class HttpListener implements AutoCloseable {
             });
         channel.pipeline().addLast(new PlainHttpDetector(), handler);
         if (context.verifiesClients()) {
-          channel.pipeline().addLast(newGuard());
+          channel
+              .pipeline()
+              .addLast(
+                  new CertificateGuard(
+                      context::verify, HandshakeFailures.HTTPS, ChannelWrites::close));
         }
       }
       HttpConnection connection =
@@ -253,14 +256,6 @@ public final class HttpListener implements AutoCloseable {
       connectionCount.incrementAndGet();
       channel.pipeline().addLast(connection.decoder(), connection);
     }
-  }
-
-  private CertificateGuard<ListenerTls> newGuard() {
-    return new CertificateGuard<>(
-        () -> Objects.requireNonNull(tls),
-        ListenerTls::verify,
-        HandshakeFailures.HTTPS,
-        ChannelWrites::close);
   }
 
   /// Adds the handlers of HTTP/2 to a connection.

@@ -5,7 +5,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.X509TrustManager;
@@ -23,7 +22,7 @@ public final class ListenerTls {
   private final Supplier<SslContext> contexts;
   private final @Nullable X509TrustManager clients;
   private SslContext context;
-  private Instant resumableUntil = Instant.MAX;
+  private long resumableUntilMillis = Long.MAX_VALUE;
 
   /// @param contexts creates a context without sessions; called now, and later on event loops
   /// @param clients null if clients need no certificate
@@ -39,9 +38,9 @@ public final class ListenerTls {
   }
 
   private synchronized SslContext context() {
-    if (!Instant.now().isBefore(resumableUntil)) {
+    if (System.currentTimeMillis() >= resumableUntilMillis) {
       context = contexts.get();
-      resumableUntil = Instant.MAX;
+      resumableUntilMillis = Long.MAX_VALUE;
     }
     return context;
   }
@@ -55,20 +54,18 @@ public final class ListenerTls {
     if (clients == null) {
       return;
     }
-    Instant now = Instant.now();
+    long nowMillis = System.currentTimeMillis();
     try {
       clients.checkClientTrusted(
           chain.toArray(X509Certificate[]::new), chain.getFirst().getPublicKey().getAlgorithm());
     } catch (CertificateException e) {
-      stopResumingAt(now);
+      stopResumingAt(nowMillis);
       throw e;
     }
-    stopResumingAt(CertificateGuard.nextExpiry(chain, now, Instant.MAX));
+    stopResumingAt(CertificateGuard.nextExpiryMillis(chain, nowMillis));
   }
 
-  private synchronized void stopResumingAt(Instant time) {
-    if (time.isBefore(resumableUntil)) {
-      resumableUntil = time;
-    }
+  private synchronized void stopResumingAt(long timeMillis) {
+    resumableUntilMillis = Math.min(resumableUntilMillis, timeMillis);
   }
 }

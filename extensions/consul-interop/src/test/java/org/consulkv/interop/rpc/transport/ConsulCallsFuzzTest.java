@@ -78,7 +78,7 @@ public class ConsulCallsFuzzTest extends FuzzTarget {
     var connection =
         new ForeignConnection(
             channel.pipeline(),
-            Optional::empty,
+            Optional.empty(),
             RpcLimits.DEFAULT,
             FairQueue.forHolding(
                 0,

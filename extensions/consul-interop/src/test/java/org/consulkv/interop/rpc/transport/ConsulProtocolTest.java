@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.tls.CertificateVerifier;
@@ -53,7 +51,7 @@ class ConsulProtocolTest {
 
   @Test
   void executesCallsWithoutTheMultiplexer() throws IOException {
-    try (RpcServer server = start(Optional::empty, NO_API);
+    try (RpcServer server = start(Optional.empty(), NO_API);
         Socket socket = send(server, 0, CALL)) {
       assertThat(socket.getInputStream().read()).isEqualTo(0x83);
       assertThat(executed).hasValue(1);
@@ -64,7 +62,7 @@ class ConsulProtocolTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 6, 7, 9, 255})
   void refusesOtherBytes(int first) throws IOException {
-    try (RpcServer server = start(Optional::empty, NO_API)) {
+    try (RpcServer server = start(Optional.empty(), NO_API)) {
       assertRefused(send(server, first, CALL));
     }
   }
@@ -82,40 +80,45 @@ class ConsulProtocolTest {
             List.of(),
             null,
             RpcTls.CallerPolicy.ALL_SERVERS);
-    try (RpcServer server = start(() -> Optional.of(tls), NO_API)) {
+    try (RpcServer server = start(Optional.of(tls), NO_API)) {
       assertRefused(send(server, first, CALL));
     }
   }
 
   @Test
   @IntegrationTier
-  void closesAConnectionWhoseCertificateIsNoLongerTrusted() throws Exception {
-    Identity member = Identity.selfSigned("member");
-    SSLContext context = member.context(new CertificateVerifier(List.of(member.certificate())));
-    Function<CallerRole, Optional<RpcTls>> granting =
-        role ->
-            Optional.of(
-                new RpcTls(context, true, true, List.of(), List.of(), List.of(), null, _ -> role));
-    var tls = new AtomicReference<>(granting.apply(CallerRole.AGENT));
-    try (RpcServer server = start(tls::get, NO_API);
-        Socket socket =
-            context.getSocketFactory().createSocket(send(server, 3, new byte[0]), "", 0, true)) {
-      socket.getOutputStream().write(0);
-      socket.getOutputStream().write(CALL);
-      assertThat(socket.getInputStream().read()).isEqualTo(0x83);
+  void closesAConnectionWhenItsCertificateExpires() throws Exception {
+    Identity authority = Identity.selfSigned("ca", Identity.CA);
+    var trust = new CertificateVerifier(List.of(authority.certificate()));
+    var tls =
+        new RpcTls(
+            authority.issue("server").context(trust),
+            true,
+            true,
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            RpcTls.CallerPolicy.ALL_SERVERS);
+    try (RpcServer server = start(Optional.of(tls), NO_API)) {
+      Identity member = authority.issueFor(Duration.ofSeconds(6), "member");
+      SSLSocketFactory sockets = member.context(trust).getSocketFactory();
+      try (Socket socket = sockets.createSocket(send(server, 3, new byte[0]), "", 0, true)) {
+        socket.getOutputStream().write(0);
+        socket.getOutputStream().write(CALL);
+        assertThat(socket.getInputStream().read()).isEqualTo(0x83);
 
-      tls.set(granting.apply(CallerRole.ANONYMOUS));
+        member.awaitExpiry();
 
-      socket.getOutputStream().write(CALL);
-      var _ = socket.getInputStream().readAllBytes();
-      assertThat(executed).hasValue(1);
+        var _ = socket.getInputStream().readAllBytes(); // times out if it stays open
+      }
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 4, 5, 7, 8})
   void refusesAllBytesOfConsulUnlessThePortIsShared(int first) throws IOException {
-    try (RpcServer server = listen(counting(), Optional::empty)) {
+    try (RpcServer server = listen(counting(), Optional.empty())) {
       assertRefused(send(server, first, CALL));
     }
   }
@@ -123,7 +126,7 @@ class ConsulProtocolTest {
   @Test
   @IntegrationTier
   void closesASnapshotConnectionWithoutARequest() throws IOException {
-    try (RpcServer server = start(Optional::empty, NO_API)) {
+    try (RpcServer server = start(Optional.empty(), NO_API)) {
       assertRefused(send(server, 5, new byte[] {(byte) 0x84}));
     }
   }
@@ -173,7 +176,7 @@ class ConsulProtocolTest {
   }
 
   private Bytes exchange(JsonNode recorded, byte[] archive, Snapshots api) throws IOException {
-    try (RpcServer server = start(Optional::empty, api);
+    try (RpcServer server = start(Optional.empty(), api);
         Socket socket = send(server, 5, hex(recorded, "request_hex").shared())) {
       socket.getOutputStream().write(archive);
       socket.shutdownOutput();
@@ -213,19 +216,18 @@ class ConsulProtocolTest {
             });
   }
 
-  private RpcServer start(Supplier<Optional<RpcTls>> tls, Snapshots api) throws IOException {
+  private RpcServer start(Optional<RpcTls> tls, Snapshots api) throws IOException {
     var own = new RpcMethods();
     own.sharePortWith(
         new ConsulProtocol(() -> false, counting(), api, (_, _) -> executed.incrementAndGet()));
     return listen(own, tls);
   }
 
-  private static RpcServer listen(RpcMethods own, Supplier<Optional<RpcTls>> tls)
-      throws IOException {
+  private static RpcServer listen(RpcMethods own, Optional<RpcTls> tls) throws IOException {
     return RpcServer.start(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         own,
-        tls,
+        () -> tls,
         RpcLimits.DEFAULT.withIncoming(() -> 0, Duration.ofSeconds(2)));
   }
 

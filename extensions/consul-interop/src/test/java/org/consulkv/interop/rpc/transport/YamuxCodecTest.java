@@ -70,7 +70,7 @@ class YamuxCodecTest {
     var connection =
         new ForeignConnection(
             channel.pipeline(),
-            Optional::empty,
+            Optional.empty(),
             RpcLimits.DEFAULT,
             FairQueue.forHolding(
                 0,
