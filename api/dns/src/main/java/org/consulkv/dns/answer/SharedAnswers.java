@@ -123,6 +123,9 @@ public final class SharedAnswers {
 
   private record FromRecursors(CompletableFuture<List<Record>> records, long askedNanos) {}
 
+  /// Identifies the time at which the latest lookup of a host has timed out.
+  private record Timeout(Host host) {}
+
   /// @param nanos monotonic time
   public SharedAnswers(LongSupplier nanos, LongSupplier limitBytes) {
     entries = new BoundedCache<>(limitBytes);
@@ -176,6 +179,21 @@ public final class SharedAnswers {
           }
         });
     return entry.records();
+  }
+
+  /// Records how the latest lookup of a host has ended.
+  public void setTimedOut(Host host, boolean timedOut) {
+    if (timedOut) {
+      entries.put(new Timeout(host), nanos.getAsLong(), ENTRY_BYTES);
+    } else {
+      entries.remove(new Timeout(host));
+    }
+  }
+
+  /// Whether the latest lookup of a host has timed out, at most 30 seconds ago.
+  public boolean hasTimedOut(Host host) {
+    return entries.get(new Timeout(host)) instanceof Long endNanos
+        && TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - endNanos) < MAX_HOST_SECONDS;
   }
 
   private static long secondsToKeep(List<Record> records) {

@@ -3,12 +3,14 @@ package org.consulkv.dns.listener;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.base.time.Durations;
 import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.answer.LookupRequest;
 import org.consulkv.dns.answer.SharedAnswers;
+import org.consulkv.dns.answer.SharedAnswers.Host;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
@@ -17,7 +19,6 @@ import org.consulkv.dns.recursion.Recursor;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
@@ -28,10 +29,17 @@ import org.xbill.DNS.Type;
 /// [SharedAnswers] does not have are looked up concurrently. No lookup starts after each recursor
 /// could have timed out once; the remaining names then stay without an address.
 ///
+/// A name whose latest lookup has timed out is retried in the background, unless the answer has no
+/// other choice. Otherwise one such name would delay every answer about its service, and clients
+/// with a shorter timeout would get none of the instances.
+///
 /// Threading: confined to one event loop.
 final class ExternalAliasResolver {
   /// For each answer. Every lookup has a socket.
   private static final int CONCURRENT_LOOKUPS = 32;
+
+  /// For each answer, of names that have timed out.
+  private static final int BACKGROUND_LOOKUPS = 32;
 
   /// A waiting answer takes a slot for each of its choices, and at least so many.
   private static final int MIN_SLOTS = 16;
@@ -71,6 +79,29 @@ final class ExternalAliasResolver {
     new Completion(caller, request, answer.choices(), limitNanos, finish).advance();
   }
 
+  private CompletableFuture<List<Record>> lookUp(CallerId caller, DnsConfig config, Host host) {
+    long timeoutNanos = loop.ticker().nanoTime() + config.recursorTimeout().toNanos();
+    return HostLookup.start(recursor, caller, config, host.name(), host.type())
+        .thenApply(records -> {
+          boolean isLate = loop.ticker().nanoTime() - timeoutNanos >= 0;
+          shared.setTimedOut(host, isLate && records.stream().noneMatch(Answer::isAddress));
+          return records;
+        });
+  }
+
+  /// Leaves nothing attached to a lookup that is already in progress, because no slot would count
+  /// it.
+  private void retryInBackground(CallerId caller, DnsConfig config, Host host) {
+    var _ =
+        shared.find(
+            host,
+            () -> {
+              CompletableFuture<List<Record>> records = lookUp(caller, config, host);
+              AsyncErrors.report(records);
+              return records;
+            });
+  }
+
   /// The lookups for one answer.
   private final class Completion {
     private final CallerId caller;
@@ -78,7 +109,9 @@ final class ExternalAliasResolver {
     private final List<RecordGroup> choices;
     private final long deadlineNanos;
     private final Consumer<List<RecordGroup>> done;
+    private final boolean haveAllTimedOut;
     private int next;
+    private int retries;
     private int running;
 
     Completion(
@@ -92,31 +125,41 @@ final class ExternalAliasResolver {
       this.choices = new ArrayList<>(choices);
       this.done = done;
       deadlineNanos = loop.ticker().nanoTime() + limitNanos;
+      haveAllTimedOut =
+          choices.stream().allMatch(it -> hostOf(it).filter(shared::hasTimedOut).isPresent());
     }
 
     void advance() {
       while (running < CONCURRENT_LOOKUPS && next < choices.size()) {
         int position = next++;
-        choices
-            .get(position)
-            .externalTarget(request.zone())
-            .ifPresent(host -> resolve(position, host));
+        hostOf(choices.get(position)).ifPresent(host -> resolve(position, host));
       }
       if (running == 0) {
         done.accept(choices);
       }
     }
 
-    private void resolve(int position, Name host) {
-      DnsConfig config = request.config();
+    private Optional<Host> hostOf(RecordGroup choice) {
       int type = request.question().type() == Type.SRV ? Type.ANY : request.question().type();
+      return choice
+          .externalTarget(request.zone())
+          .map(name -> new Host(name, type, request.config().recursors()));
+    }
+
+    private void resolve(int position, Host host) {
       boolean mayWait = loop.ticker().nanoTime() - deadlineNanos < 0;
+      if (!haveAllTimedOut && shared.hasTimedOut(host)) {
+        if (mayWait && retries++ < BACKGROUND_LOOKUPS) {
+          retryInBackground(caller, request.config(), host);
+        }
+        return;
+      }
       CompletableFuture<List<Record>> found =
           shared.find(
-              new SharedAnswers.Host(host, type, config.recursors()),
+              host,
               () ->
                   mayWait
-                      ? HostLookup.start(recursor, caller, config, host, type)
+                      ? lookUp(caller, request.config(), host)
                       : CompletableFuture.completedFuture(List.of()));
       if (found.isDone()) {
         add(position, found);

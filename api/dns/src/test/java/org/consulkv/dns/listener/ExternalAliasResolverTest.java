@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.rpc.SocketTransport;
@@ -237,6 +238,28 @@ class ExternalAliasResolverTest {
         .containsExactly(
             "web.service.consul. 0 CNAME " + label + "0.net.", label + "0.net. 60 A 192.0.2.1");
     assertThat(listening.askOverTcp(WEB, Type.A).getSection(Section.ANSWER)).hasSize(9);
+  }
+
+  @Test
+  void doesNotDelayOtherInstancesAgainForANameThatHasTimedOut() {
+    var isDown = new AtomicBoolean(true);
+    use(
+        new FakeRecursor(query ->
+            isDown.get()
+                ? Optional.empty()
+                : Optional.of(FakeRecursor.response(query, "web.example.com. 60 A 192.0.2.1"))),
+        "dns_config { recursor_timeout = \"500ms\" }");
+    catalog.instanceAt("a", "web", 80, "web.example.com").instanceAt("a", "web", 81, "10.0.0.2");
+    catalog.instanceAt("a", "alone", 80, "web.example.com");
+    String address = "web.example.com. 60 A 192.0.2.1";
+    assertThat(additional()).hasSize(1);
+    isDown.set(false);
+
+    assertThat(additional()).as("an answer that has not waited").hasSize(1);
+    assertThat(texts(listening.ask("alone.service.consul", Type.SRV), Section.ADDITIONAL))
+        .as("an answer without other instances")
+        .containsExactly(address);
+    assertThat(additional()).hasSize(2).contains(address);
   }
 
   @Test
