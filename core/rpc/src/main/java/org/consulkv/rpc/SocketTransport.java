@@ -113,6 +113,14 @@ public enum SocketTransport {
         : UnixDomainSocketAddress.of(path);
   }
 
+  /// The time since the kernel received the last data on a TCP connection, however much later this
+  /// process has read it. Zero if that is unknown: without epoll, or after the channel has closed.
+  public static Duration sinceLastData(Channel socket) {
+    return socket instanceof EpollSocketChannel tcp && tcp.isActive()
+        ? Duration.ofMillis(tcp.tcpInfo().lastDataRecv())
+        : Duration.ZERO;
+  }
+
   /// Waits for the result of `bind`, and fails it after 30 s. Netty only logs an error that is
   /// thrown while it registers the channel, such as one from jars of different versions, and then
   /// never completes the future.

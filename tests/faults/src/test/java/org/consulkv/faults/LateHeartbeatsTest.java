@@ -2,11 +2,13 @@ package org.consulkv.faults;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Presence requests and heartbeats of plain HTTP clients wait in a frozen agent, and their clients
-/// give up. All TTLs are an hour, so no expiry can cause a right status.
+/// Presence requests, heartbeats and registrations of plain HTTP clients wait in a frozen agent,
+/// and their clients give up. All TTLs are an hour, so no expiry can cause a right status.
 @FaultTier
 class LateHeartbeatsTest {
   private static final String REGISTRANT = "X-Consul-Registrant: 1\r\n";
@@ -116,6 +118,91 @@ class LateHeartbeatsTest {
     }
   }
 
+  /// A balancer may keep its connection to the agent after the client has given up.
+  @Test
+  void aLateRequestThatIsStillOpenNeitherReplacesANewerOneNorUndoesItsLoss() throws IOException {
+    try (Cluster cluster = Cluster.start(folder, 1, it -> it)) {
+      Node server = cluster.leader();
+      Node frozen = cluster.startClientAgent(it -> it);
+      frozen.awaitRegistered();
+      List<Subject> moved = List.of(Subject.instance(frozen, "a"), Subject.key(frozen, "a"));
+      Subject patient = Subject.instance(frozen, "b");
+
+      frozen.pause();
+      List<Socket> late = new ArrayList<>();
+      for (Subject subject : moved) {
+        late.add(send(frozen, subject.presence(), ""));
+      }
+      List<Socket> open = new ArrayList<>(List.of(send(frozen, patient.presence(), "")));
+      timeOut(frozen);
+      for (Subject subject : moved) {
+        open.add(established(send(server, subject.presence(), "")));
+      }
+      succeed(server, patient.heartbeat(), "");
+      resume(frozen);
+
+      established(open.getFirst());
+      for (Socket socket : late) {
+        assertThat(statusLine(socket)).contains("500");
+      }
+
+      frozen.pause();
+      for (Subject subject : moved) {
+        late.add(send(frozen, subject.heartbeat(), ""));
+      }
+      timeOut(frozen);
+      for (Socket socket : open) {
+        socket.close();
+      }
+      moved.forEach(subject -> subject.await(server, "critical"));
+      resume(frozen);
+
+      patient.await(server, "critical");
+      moved.forEach(it -> assertThat(it.statuses(server)).startsWith("critical"));
+      for (Socket socket : late) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void aLateChangeOfAnInstanceDoesNotUndoANewerOne() throws IOException {
+    try (Cluster cluster = Cluster.start(folder, 1, it -> it)) {
+      Node server = cluster.leader();
+      Node frozen = cluster.startClientAgent(it -> it);
+      frozen.awaitRegistered();
+      Subject living = Subject.instance(frozen, "a");
+      Subject failed = Subject.instance(frozen, "b");
+      succeed(server, failed.heartbeat(), "");
+
+      frozen.pause();
+      send(frozen, "/v1/agent/service/register?agentless", "", "{\"Name\":\"gone\"}").close();
+      send(frozen, "/v1/agent/service/deregister/a?agentless", "").close();
+      try (Socket reset = send(frozen, "/v1/agent/service/deregister/a?agentless", "")) {
+        reset.setSoLinger(true, 0);
+      }
+      send(frozen, "/v1/agent/service/maintenance/a?agentless&enable=true", "").close();
+      send(frozen, "/v1/agent/check/fail/service:a?agentless", "").close();
+      send(frozen, "/v1/agent/check/fail/service:b?agentless", "").close();
+      timeOut(frozen);
+      succeed(server, living.heartbeat(), "");
+      List<String> before = living.statuses(server);
+      resume(frozen);
+
+      assertThat(living.statuses(server)).isEqualTo(before);
+      assertThat(server.client().get("/v1/catalog/services").reply().body()).doesNotContain("gone");
+      failed.await(server, "critical");
+    }
+  }
+
+  /// Waits for a frozen agent as a client does before it gives up.
+  private static void timeOut(Node agent) throws IOException {
+    try (Socket socket = send(agent, "/v1/kv/progress", "")) {
+      socket.setSoTimeout(1_000);
+      assertThatThrownBy(() -> statusLine(socket)).isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
   /// Returns after many more calls to the leader than the waiting requests would make.
   private static void resume(Node agent) {
     agent.resume();
@@ -145,8 +232,11 @@ class LateHeartbeatsTest {
   }
 
   private static Socket established(Socket socket) throws IOException {
-    var response = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
-    assertThat(response.readLine()).contains("200");
+    assertThat(statusLine(socket)).contains("200");
     return socket;
+  }
+
+  private static String statusLine(Socket socket) throws IOException {
+    return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII)).readLine();
   }
 }

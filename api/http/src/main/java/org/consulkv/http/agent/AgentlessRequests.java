@@ -72,7 +72,7 @@ public final class AgentlessRequests {
     Supplier<Permission> toReplace =
         () -> new LocalPermissions(agent.local()).toDeregisterService(id);
     request.caller().require(toReplace.get());
-    execute(
+    change(
         request,
         registration,
         () -> {
@@ -90,7 +90,7 @@ public final class AgentlessRequests {
   void register(ApiRequest request, CheckDefinition definition) {
     AgentlessRegistration registration = AgentlessDefinitions.of(definition);
     requireNoLocalConflict("", List.of(definition));
-    execute(request, registration, request::ok);
+    change(request, registration, request::ok);
   }
 
   /// Requests for an id that stays in the local state would not reach the agentless instance.
@@ -132,14 +132,17 @@ public final class AgentlessRequests {
 
   /// Removes an instance if `serviceId` is given, otherwise a check.
   void deregister(ApiRequest request, String serviceId, String checkId) {
-    execute(
-        request,
-        new AgentlessOperations.Deregister(serviceId, checkId, RegistrantHeader.of(request).id()),
-        request::ok);
+    long registrant = RegistrantHeader.of(request).id();
+    var deregistration = new AgentlessOperations.Deregister(serviceId, checkId, registrant);
+    if (registrant != 0 && !serviceId.isEmpty()) {
+      execute(request, deregistration, request::ok); // however late, it removes no successor
+    } else {
+      change(request, deregistration, request::ok);
+    }
   }
 
   void maintain(ApiRequest request, String id, boolean enable, String reason) {
-    execute(request, new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason), request::ok);
+    change(request, new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason), request::ok);
   }
 
   void heartbeat(ApiRequest request, String id, CheckStatus status, String output) {
@@ -151,9 +154,9 @@ public final class AgentlessRequests {
     } else if (request.isAbandoned() && registrant != 0 && status != CheckStatus.CRITICAL) {
       // Our clients never half-close. This one has timed out, and may since have reported a
       // failure.
-      throw ApiRequest.badRequest("the client has closed its connection");
+      throw givenUp();
     } else {
-      Beat sent = request.isAbandoned() ? beat.asAbandoned() : beat;
+      Beat sent = LeaderPresences.asReceived(request, beat);
       execute(request, new AgentlessOperations.Heartbeat(id, "", sent, registrant), request::ok);
     }
   }
@@ -200,6 +203,24 @@ public final class AgentlessRequests {
       ApiRequest request, Instances read, QueryOptions options) {
     request.markAgentless();
     return cluster.read(read, CallOptions.of(request.effectiveToken(), options));
+  }
+
+  /// Executes a change of an instance, unless its client has given up. That may have continued
+  /// through another agent, so the change could revive a dead instance or remove a living one. A
+  /// closed connection alone does not prove it, because some clients never await a response.
+  private void change(ApiRequest request, Action<Void> action, Runnable then) {
+    request.follow(
+        request.detectAbandonment(),
+        abandoned -> {
+          if (abandoned && request.delay().isPositive()) {
+            throw givenUp();
+          }
+          execute(request, action, then);
+        });
+  }
+
+  private static ApiException givenUp() {
+    return ApiRequest.badRequest("the client has closed its connection, so nothing was changed");
   }
 
   private void execute(ApiRequest request, Action<Void> action, Runnable then) {

@@ -67,7 +67,10 @@ public final class RegistryChoice {
 
   /// Adds the parameter and the header to the description of a route.
   static void declare(Route route) {
-    route.takes(Parameter.AGENTLESS).documentsHeader("X-Consul-Agentless");
+    route
+        .takes(Parameter.AGENTLESS)
+        .documentsHeader("X-Consul-Agentless")
+        .with(Route.Trait.ORDERED);
   }
 
   /// The entries of a list. Local ones hide agentless ones with the same id, as for other requests,

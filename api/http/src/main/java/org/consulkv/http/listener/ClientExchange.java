@@ -13,6 +13,7 @@ import io.netty.util.AsciiString;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
@@ -20,6 +21,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.RequestTrace.Phase;
+import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,6 +123,11 @@ final class ClientExchange implements Exchange {
   @Override
   public boolean hasClientLeft() {
     return connection.hasClientLeft();
+  }
+
+  @Override
+  public Duration sinceArrival() {
+    return SocketTransport.sinceLastData(connection.socket());
   }
 
   @Override

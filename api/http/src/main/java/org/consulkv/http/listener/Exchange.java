@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
@@ -48,6 +49,11 @@ public interface Exchange {
   /// as the event loop has read.
   default boolean hasClientLeft() {
     return false;
+  }
+
+  /// The least time since the request arrived at this machine; zero if that is unknown.
+  default Duration sinceArrival() {
+    return Duration.ZERO;
   }
 
   /// The event loop that handles this request.

@@ -2,6 +2,7 @@ package org.consulkv.http.route;
 
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the connection's event loop, except the methods that send.
 public final class ApiRequest implements Admission {
+  /// Hardly any client gives up sooner. Shorter delays are too close to those between agents to
+  /// order requests by.
+  private static final Duration MIN_DELAY = Duration.ofMillis(500);
 
   private static final int SHORT_JSON_BYTES = 256;
 
@@ -65,6 +69,7 @@ public final class ApiRequest implements Admission {
   private boolean agentless;
   private String warning = "";
   private boolean abandoned;
+  private Duration delay = Duration.ZERO;
 
   /// Null until the request is passed to the gateway.
   private @Nullable Envelope envelope;
@@ -150,6 +155,9 @@ public final class ApiRequest implements Admission {
 
   /// Passes the request to the gateway, which forwards it or calls its endpoint.
   public void serve() {
+    if (isWrite() && (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE))) {
+      measureDelay(); // a reset closes the socket as soon as this request has been read
+    }
     if (beginsRetryableWrite()) {
       follow(
           api.forwarder().beginWrite(this),
@@ -165,15 +173,17 @@ public final class ApiRequest implements Admission {
     }
   }
 
-  /// Finds out whether the client has left by now, and completes on the event loop. A request that
-  /// has waited in a frozen agent is read before the end of its connection. So the event loop first
-  /// polls its sockets again, as it does before a task that another task has scheduled.
+  /// Finds out the [#delay], and whether the client has left by now. Completes on the event loop. A
+  /// request that has waited in a frozen agent is read before the end of its connection. So the
+  /// event loop first polls its sockets again, as it does before a task that another task has
+  /// scheduled.
   public CompletableFuture<Boolean> detectAbandonment() {
     var result = new CompletableFuture<Boolean>();
     EventLoop loop = exchange().loop();
     Runnable test =
         () -> {
           abandoned = exchange().hasClientLeft();
+          measureDelay();
           result.complete(abandoned);
         };
     loop.execute(() -> {
@@ -182,9 +192,27 @@ public final class ApiRequest implements Admission {
     return result;
   }
 
+  private void measureDelay() {
+    Duration waited = exchange().sinceArrival();
+    if (waited.compareTo(MIN_DELAY) >= 0) {
+      delay = waited;
+    }
+  }
+
   /// The last result of [#detectAbandonment]; false without one.
   public boolean isAbandoned() {
     return abandoned;
+  }
+
+  /// How long the request had waited in this agent at the last [#detectAbandonment]; zero unless
+  /// its client may have given up.
+  public Duration delay() {
+    return delay;
+  }
+
+  /// Whether the request is abandoned or has a delay, so that its client may have sent a newer one.
+  public boolean isLate() {
+    return abandoned || delay.isPositive();
   }
 
   private boolean beginsRetryableWrite() {
@@ -384,7 +412,7 @@ public final class ApiRequest implements Admission {
   @Override
   public Placement placement() {
     boolean staysHere =
-        route.has(Route.Trait.PRESENCE) && (abandoned || query.has(Parameter.PRESENCE));
+        route.has(Route.Trait.PRESENCE) && (isLate() || query.has(Parameter.PRESENCE));
     return staysHere || ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
   }
 

@@ -45,8 +45,11 @@ public final class Route {
     /// runs; the gateway sends those that are no `RetryableAction` the ordinary way.
     RETRYABLE,
 
-    /// With `?presence`, the request stays open on the agent of its client. That agent also runs an
-    /// [abandoned][ApiRequest#isAbandoned] request itself.
+    /// A write must not undo a newer one, so its [delay][ApiRequest#delay] is measured.
+    ORDERED,
+
+    /// With `?presence`, the request stays open on the agent of its client. That agent also runs a
+    /// [late][ApiRequest#isLate] request itself.
     PRESENCE,
     /// Requests take long by design, so they are never logged as slow.
     LONG_RUNNING,

@@ -43,8 +43,11 @@ import org.consulkv.state.Indexed;
 ///
 /// Suppose that a client closes this request, and then opens another. If that reaches the leader
 /// before step 1, step 2 finds this one closed. If it arrives before step 3, that is refused.
-/// Later, it replaces this one. None of this needs a clock, or anything from the client. A client
-/// that keeps both requests open has to sort them out itself, as the Java client does.
+/// Later, it replaces this one. None of this needs a clock, or anything from the client.
+///
+/// Step 2 fails if the old connection stays open, as that of a balancer may. So the heartbeat also
+/// names its [delay][ApiRequest#delay], and the leader refuses it if another request was opened in
+/// that time. That compares no clocks, but works only with epoll, and under one leader.
 ///
 /// A loss that an outage has kept from the leader is repeated, because a new leader would even
 /// restart the TTL. The client may have reconnected meanwhile, to any agent. So each repetition
@@ -104,14 +107,19 @@ public final class LeaderPresences {
         () -> send(request, target, opening, options, OPENING_ATTEMPTS));
   }
 
-  /// Sends an ordinary heartbeat whose request is [abandoned][ApiRequest#isAbandoned].
+  /// Sends an ordinary heartbeat whose request is [late][ApiRequest#isLate].
   ///
   /// @param datacenter empty for this one
-  public CompletableFuture<Void> sendAbandoned(
+  public CompletableFuture<Void> sendLate(
       ApiRequest request, Target target, String datacenter, Beat beat) {
-    Action<Void> heartbeat = target.heartbeat("", beat.asAbandoned());
+    Action<Void> heartbeat = target.heartbeat("", asReceived(request, beat));
     heartbeat.validate();
     return cluster.execute(heartbeat, CallOptions.of(request.effectiveToken()).in(datacenter));
+  }
+
+  /// Adds how long the request has waited, and whether its client has left.
+  public static Beat asReceived(ApiRequest request, Beat beat) {
+    return (request.isAbandoned() ? beat.asAbandoned() : beat).withAge(request.delay());
   }
 
   private CompletableFuture<Presences.Registration> send(
@@ -122,7 +130,8 @@ public final class LeaderPresences {
           String id = read.value();
           Beat conditional = attempts > 1 ? beat.unlessOpenedAfter(read.index()) : beat;
           return Presences.requireClient(request)
-              .thenCompose(_ -> cluster.execute(target.heartbeat(id, conditional), options))
+              .thenCompose(_ ->
+                  cluster.execute(target.heartbeat(id, asReceived(request, conditional)), options))
               // Without an id, the check was created after the read.
               .thenCompose(
                   _ -> id.isEmpty() ? cluster.read(target.id(), options) : completedFuture(read));

@@ -372,9 +372,9 @@ public final class KvRoutes {
     Consumer<Void> acknowledge = _ -> request.json(json -> json.writeBoolean(true));
     if (Presences.isRequestedBy(request)) {
       presences.open(request, new KeyTarget(key), datacenter, heartbeat.beat());
-    } else if (request.isAbandoned()) {
+    } else if (request.isLate()) {
       request.follow(
-          presences.sendAbandoned(request, new KeyTarget(key), datacenter, heartbeat.beat()),
+          presences.sendLate(request, new KeyTarget(key), datacenter, heartbeat.beat()),
           acknowledge);
     } else {
       request.run(heartbeat, acknowledge);

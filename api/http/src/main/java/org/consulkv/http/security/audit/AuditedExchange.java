@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -219,6 +220,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   @Override
   public boolean hasClientLeft() {
     return delegate.hasClientLeft();
+  }
+
+  @Override
+  public Duration sinceArrival() {
+    return delegate.sinceArrival();
   }
 
   @Override

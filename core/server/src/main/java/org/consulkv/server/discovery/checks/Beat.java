@@ -17,6 +17,7 @@ import org.consulkv.state.catalog.Check;
 public record Beat(
     String status, String output, String request, Duration age, long readIndex, boolean abandoned) {
   private static final int MAX_REQUEST_LENGTH = 64;
+  private static final Duration MAX_AGE = Duration.ofDays(3650);
 
   /// An ordinary heartbeat.
   public static Beat of(String status, String output) {
@@ -34,6 +35,10 @@ public record Beat(
 
   public Beat unlessOpenedAfter(long index) {
     return new Beat(status, output, request, age, index, abandoned);
+  }
+
+  public Beat withAge(Duration other) {
+    return new Beat(status, output, request, other, readIndex, abandoned);
   }
 
   public Beat asAbandoned() {
@@ -60,12 +65,19 @@ public record Beat(
     return status.equals(Check.CRITICAL) && PresenceOutput.matches(output);
   }
 
+  boolean isOpening() {
+    return !request.isEmpty() && !isLoss();
+  }
+
   /// @throws ApiException if it is invalid
   public void validate() {
     ResultValidator.requireStatus(status);
     ResultValidator.requireShort(output);
     if (request.length() > MAX_REQUEST_LENGTH) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "Invalid id of a presence request: too long");
+    }
+    if (age.isNegative() || age.compareTo(MAX_AGE) > 0) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "Invalid age of a heartbeat: out of range");
     }
   }
 }

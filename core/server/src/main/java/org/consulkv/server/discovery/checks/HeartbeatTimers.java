@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// The opening of a presence request is such a change. The loss of the request before it may reach
 /// a later leader, which must know that it is superseded. While the state has an older version,
 /// only this leader knows. An opening that was delayed on its way here must not replace a newer
-/// one, so it is refused unless its agent has read a state with the latest opening.
+/// one, so it is refused unless its agent has read a state with the latest opening. One that has
+/// waited in its agent is refused if another was opened within its age.
 ///
 /// A heartbeat only moves its deadline, which takes constant time. Each deadline also has a place
 /// in a queue, at a time that is not after it. A visit at that time has one of these results:
@@ -60,6 +61,8 @@ final class HeartbeatTimers {
 
   /// With two, there are at most about as many deadlines of removed checks as of existing ones.
   private static final int TESTS_PER_NEW_CHECK = 2;
+
+  private static final long NEVER = Long.MIN_VALUE;
 
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
@@ -89,8 +92,14 @@ final class HeartbeatTimers {
     private long visitNanos;
     private CompletableFuture<?> lastReport = DONE;
 
-    /// Negative until this leader has received a heartbeat.
-    private long heartbeatNanos = -1;
+    /// When the newest heartbeat that this leader has accepted arrived at its agent.
+    private long heartbeatNanos = NEVER;
+
+    /// The same for the openings of presence requests.
+    private long openedNanos = NEVER;
+
+    /// The same for their losses.
+    private long lostNanos = NEVER;
 
     /// The latest presence request; empty if there is none, or if it has ended. The loss of any
     /// request then counts, because the client may have kept an earlier one.
@@ -116,9 +125,16 @@ final class HeartbeatTimers {
               && !beat.request().isEmpty()
               && !request.isEmpty()
               && !request.equals(beat.request());
-      return replaced
-          || (heartbeatNanos >= 0
-              && Duration.ofNanos(nowNanos - heartbeatNanos).compareTo(beat.age()) < 0);
+      // A loss is repeated if its report fails, so it must not supersede itself.
+      long newestNanos = beat.isLoss() ? heartbeatNanos : Math.max(heartbeatNanos, lostNanos);
+      return replaced || (!beat.isOpening() && arrivalNanos(beat, nowNanos) < newestNanos);
+    }
+
+    /// Whether its client has left, and the TTL has passed while it waited in an agent.
+    boolean isExpired(Beat beat) {
+      return beat.abandoned()
+          && !beat.status().equals(Check.CRITICAL)
+          && beat.age().compareTo(check.definition().ttl()) >= 0;
     }
 
     /// Whether no earlier report can still change the state.
@@ -140,6 +156,10 @@ final class HeartbeatTimers {
     return clock.nanos() - originNanos;
   }
 
+  private static long arrivalNanos(Beat beat, long nowNanos) {
+    return nowNanos - beat.age().toNanos();
+  }
+
   /// Starts the TTL of a check, unless it runs.
   synchronized void track(LeaderCheck check) {
     deadline(check).check = check;
@@ -148,8 +168,12 @@ final class HeartbeatTimers {
   /// As [TtlMonitor#heartbeat].
   synchronized CompletableFuture<?> heartbeat(LeaderCheck check, Beat beat, Context context) {
     Deadline deadline = deadline(check);
-    if (deadline.supersedes(beat, nowNanos())) {
+    if (deadline.supersedes(beat, nowNanos()) || deadline.isExpired(beat)) {
       return DONE;
+    }
+    if (beat.isOpening() && arrivalNanos(beat, nowNanos()) < deadline.openedNanos) {
+      throw ApiException.refused(
+          "a newer presence request was opened while this one waited; open another if you need it");
     }
     if (beat.readIndex() != 0 && beat.readIndex() < deadline.openedIndex) {
       throw new ApiException(ErrorKind.CONFLICT, "another presence request was opened meanwhile");
@@ -158,8 +182,11 @@ final class HeartbeatTimers {
       outputIfStatusIs(Check.CRITICAL, deadline)
           .ifPresent(current -> beat.requireNoRevival(Check.CRITICAL, current));
     }
-    if (beat.isLoss() && beat.request().equals(deadline.request)) {
-      deadline.request = "";
+    if (beat.isLoss()) {
+      deadline.lostNanos = Math.max(deadline.lostNanos, arrivalNanos(beat, nowNanos()));
+      if (beat.request().equals(deadline.request)) {
+        deadline.request = "";
+      }
     }
     Optional<String> output = outputIfStatusIs(beat.status(), deadline);
     if (beat.isLoss() && output.isPresent()) {
@@ -182,7 +209,7 @@ final class HeartbeatTimers {
     // A new status or request that was refused, as for lack of memory, leaves the old one as it is.
     boolean isRefused = essential && deadline.lastReport.isCompletedExceptionally();
     if (!beat.isLoss() && !isRefused) {
-      restart(deadline, beat.request());
+      restart(deadline, beat);
       if (!opened.isEmpty()) {
         deadline.openedIndex = nextIndex;
       }
@@ -190,11 +217,14 @@ final class HeartbeatTimers {
     return deadline.lastReport;
   }
 
-  private void restart(Deadline deadline, String request) {
-    deadline.heartbeatNanos = nowNanos();
-    deadline.dueNanos = deadline.heartbeatNanos + deadline.check.definition().ttl().toNanos();
-    if (!request.isEmpty()) {
-      deadline.request = request;
+  private void restart(Deadline deadline, Beat beat) {
+    long nowNanos = nowNanos();
+    long arrivalNanos = arrivalNanos(beat, nowNanos);
+    deadline.heartbeatNanos = Math.max(deadline.heartbeatNanos, arrivalNanos);
+    deadline.dueNanos = nowNanos + deadline.check.definition().ttl().toNanos();
+    if (beat.isOpening()) {
+      deadline.request = beat.request();
+      deadline.openedNanos = arrivalNanos;
     }
     if (deadline.dueNanos < deadline.visitNanos) { // it ends a grace period or a failure
       enqueue(deadline, deadline.dueNanos);

@@ -151,6 +151,27 @@ class AgentlessChecksTest {
     assertThat(web.status("a")).contains(PASSING);
   }
 
+  @Test
+  void ordersDelayedHeartbeatsByTheirArrivalAtAnAgent() {
+    web.start("a", ZERO);
+    node.time.advance(ofSeconds(5));
+    web.send("a", Beat.of(PASSING, "").withAge(ofSeconds(4)));
+    web.send("a", Beat.of(CRITICAL, "").withAge(ofSeconds(2)));
+    web.send("a", Beat.of(PASSING, "").withAge(ofSeconds(3)));
+
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  @Test
+  void anAbandonedHeartbeatThatHasWaitedForATtlRevivesNothing() {
+    web.start("a", ZERO);
+    node.time.advance(ofMinutes(1));
+
+    web.send("a", Beat.of(PASSING, "").asAbandoned().withAge(TTL));
+
+    assertThat(web.status("a")).contains(CRITICAL);
+  }
+
   private Beat opening(String request) {
     var read = new AgentlessOperations.TtlRegistration("a");
     long index =
