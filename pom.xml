@@ -63,6 +63,7 @@
     <module>sdk/grpc</module>
     <module>sdk/spring-boot-starter</module>
     <module>sdk/bom</module>
+    <module>tests/simulator</module>
     <module>tests/faults</module>
     <module>tests/architecture</module>
   </modules>
