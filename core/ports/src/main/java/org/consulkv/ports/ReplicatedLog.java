@@ -56,7 +56,8 @@ public interface ReplicatedLog<R> extends AutoCloseable {
     return Duration.ZERO;
   }
 
-  /// Index of the last applied entry, as in [#status]. Cheap enough to call for every request.
+  /// Index of the last applied entry, for [#reached] on any server. It need not equal that of
+  /// [#status], which counts from 1. Cheap enough to call for every request.
   default long appliedIndex() {
     return status().appliedIndex();
   }

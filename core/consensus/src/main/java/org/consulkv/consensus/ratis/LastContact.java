@@ -3,6 +3,7 @@ package org.consulkv.consensus.ratis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 
 /// Time of the last message from a leader. Ratis resets its own value with every failed election,
@@ -15,7 +16,8 @@ public final class LastContact {
 
   private static final int KEPT_TERMS = 32;
 
-  private volatile long nanos = System.nanoTime() - UNKNOWN.toNanos();
+  private final Clock clock;
+  private volatile long nanos;
 
   /// The latest terms in which this server had a leader, the oldest first. Written under the lock.
   private volatile List<Silence> silences = List.of(new Silence(0, null));
@@ -24,6 +26,11 @@ public final class LastContact {
   ///
   /// @param length null if it is unknown, or earlier terms were forgotten
   private record Silence(long term, @Nullable Duration length) {}
+
+  public LastContact(Clock clock) {
+    this.clock = clock;
+    this.nanos = clock.nanos() - UNKNOWN.toNanos();
+  }
 
   /// Called when a message from the leader of a term arrived, or this server has become it.
   public void update(long term) {
@@ -64,10 +71,10 @@ public final class LastContact {
 
   /// Called when this server stops leading.
   public void update() {
-    nanos = System.nanoTime();
+    nanos = clock.nanos();
   }
 
   public Duration elapsed() {
-    return Duration.ofNanos(System.nanoTime() - nanos);
+    return Duration.ofNanos(clock.nanos() - nanos);
   }
 }

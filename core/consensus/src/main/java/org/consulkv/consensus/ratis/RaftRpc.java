@@ -19,6 +19,7 @@ import org.consulkv.consensus.peer.PeerReports;
 import org.consulkv.consensus.peer.RaftPeerFilter;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -40,7 +41,7 @@ public final class RaftRpc implements AutoCloseable {
   private final RaftPeerFilter peerFilter;
   private final RaftObserver observer;
 
-  private final LastContact lastContact = new LastContact();
+  private final LastContact lastContact = new LastContact(new SystemClock());
   private final Eligibility eligibility = new Eligibility();
   private final PeerReports reports;
 

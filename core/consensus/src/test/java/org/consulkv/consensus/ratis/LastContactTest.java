@@ -2,10 +2,11 @@ package org.consulkv.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.consulkv.ports.SystemClock;
 import org.junit.jupiter.api.Test;
 
 class LastContactTest {
-  private final LastContact contact = new LastContact();
+  private final LastContact contact = new LastContact(new SystemClock());
 
   private void hearAfterSilence(long term) {
     while (contact.elapsed().isZero()) {
