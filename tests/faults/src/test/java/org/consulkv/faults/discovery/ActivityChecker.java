@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.consulkv.faults.discovery.ActivityReplay.Check;
-import org.consulkv.faults.discovery.ActivityReplay.Listing;
-import org.consulkv.faults.discovery.ActivityReplay.Row;
 import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.testkit.discovery.ActivityReplay;
+import org.consulkv.testkit.discovery.ActivityReplay.Check;
+import org.consulkv.testkit.discovery.ActivityReplay.Listing;
+import org.consulkv.testkit.discovery.ActivityReplay.Row;
 import org.consulkv.testkit.machine.Await;
 
 /// Collects the activity log of one datacenter and what its observers saw, for [ActivityReplay]. It
@@ -74,12 +75,17 @@ final class ActivityChecker {
         () -> "the activity log gets no row while the catalog is read");
     seen.addAll(last);
     List<String> violations =
-        new ArrayList<>(ActivityReplay.compare(rows.stream().map(Row::of).toList(), seen, checks));
+        new ArrayList<>(
+            ActivityReplay.compare(rows.stream().map(ActivityChecker::row).toList(), seen, checks));
     servers.forEach(server -> compareCopy(server, compared, violations));
     System.out.printf(
         "%s compared %d rows of the activity log with %d listings%n",
         Journal.now(), rows.size(), seen.size());
     return violations;
+  }
+
+  private static Row row(JsonNode json) {
+    return Row.of(field -> json.path(field).asText());
   }
 
   private void readNewRows() {

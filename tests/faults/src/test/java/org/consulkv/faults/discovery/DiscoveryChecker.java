@@ -21,11 +21,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.faults.discovery.Deployment.Token;
-import org.consulkv.faults.discovery.Instance.Expectation;
 import org.consulkv.faults.discovery.Observer.Sighting;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.testkit.discovery.DiscoveryContract;
+import org.consulkv.testkit.discovery.DiscoveryContract.Expected;
 
 /// Checks the contract of discovery (`docs/reference/discovery.md`) under partial faults.
 ///
@@ -357,8 +358,12 @@ public final class DiscoveryChecker implements AutoCloseable {
 
   private List<Verdict> judge(Reachability reachability) {
     long startNanos = System.nanoTime();
-    Map<Instance, Expectation> expected =
-        instances.stream().collect(Collectors.toMap(it -> it, it -> it.expectation(reachability)));
+    Map<Subject, List<Expected>> expected =
+        instances.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Instance::subject,
+                    Collectors.mapping(it -> it.expected(reachability), Collectors.toList())));
     List<CompletableFuture<Verdict>> verdicts =
         observers.stream()
             .filter(it -> reachability.reachesLeader(it.agent(), it.subject().datacenter()))
@@ -378,7 +383,8 @@ public final class DiscoveryChecker implements AutoCloseable {
   }
 
   private static Verdict await(
-      Observer observer, Map<Instance, Expectation> expected, long startNanos) {
+      Observer observer, Map<Subject, List<Expected>> expected, long startNanos) {
+    List<Expected> instances = expected.getOrDefault(observer.subject(), List.of());
     while (true) {
       Sighting seen = observer.look();
       var verdict =
@@ -386,7 +392,7 @@ public final class DiscoveryChecker implements AutoCloseable {
               observer,
               seen,
               seen.ports()
-                  .map(ports -> wrong(ports, observer.subject(), expected))
+                  .map(ports -> DiscoveryContract.wrongPorts(ports, instances))
                   .orElse(List.of()),
               Duration.ofNanos(System.nanoTime() - startNanos));
       if (verdict.isRight() || verdict.after().compareTo(BOUND) > 0) {
@@ -394,23 +400,6 @@ public final class DiscoveryChecker implements AutoCloseable {
       }
       LockSupport.parkNanos(LOOK_INTERVAL.toNanos());
     }
-  }
-
-  private static List<Integer> wrong(
-      List<Integer> listed, Subject subject, Map<Instance, Expectation> expected) {
-    List<Integer> wrong = new ArrayList<>(listed);
-    expected.forEach((instance, expectation) -> {
-      if (instance.subject() != subject) {
-        return;
-      }
-      if (expectation == Expectation.EITHER) {
-        wrong.removeIf(instance::hasHad);
-      } else if (expectation == Expectation.LISTED
-          && !wrong.remove(Integer.valueOf(instance.port()))) {
-        wrong.add(instance.port());
-      }
-    });
-    return wrong;
   }
 
   private String report(List<Verdict> failed) {

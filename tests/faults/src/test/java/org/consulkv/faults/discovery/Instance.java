@@ -18,6 +18,9 @@ import org.consulkv.faults.discovery.Registration.Evidence;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
+import org.consulkv.testkit.discovery.DiscoveryContract.Expectation;
+import org.consulkv.testkit.discovery.DiscoveryContract.Expected;
+import org.consulkv.testkit.discovery.DiscoveryContract.Reporter;
 import org.consulkv.testkit.machine.FreePort;
 import org.jspecify.annotations.Nullable;
 
@@ -47,13 +50,6 @@ final class Instance implements AutoCloseable {
     DRAIN,
     END_DRAIN,
     DEREGISTER
-  }
-
-  /// The answers that the contract allows.
-  enum Expectation {
-    LISTED,
-    OMITTED,
-    EITHER
   }
 
   /// The agent that held the presence request of an agentless backend when that was killed.
@@ -181,38 +177,36 @@ final class Instance implements AutoCloseable {
     return ports.contains(some);
   }
 
-  Expectation expectation(Reachability reachability) {
-    if (agent == null) {
-      return agentlessExpectation(reachability);
-    }
-    if (!reachability.reachesLeader(agent) && registration != Registration.SERVER_PROBED_KEY) {
+  Expected expected(Reachability reachability) {
+    Reporter reporter =
+        agent == null ? agentlessReporter(reachability) : reporter(agent, reachability);
+    return new Expected(ports, Expectation.of(state == State.RUNNING, reporter));
+  }
+
+  private Reporter reporter(Node owner, Reachability reachability) {
+    if (!reachability.reachesLeader(owner) && registration != Registration.SERVER_PROBED_KEY) {
       // Gossip reports a dead agent, but not one that merely cannot report.
-      return deployment.isDown(agent) && !registration.isKey()
-          ? Expectation.OMITTED
-          : Expectation.EITHER;
-    }
-    if (state != State.RUNNING) {
-      return Expectation.OMITTED;
+      return deployment.isDown(owner) && !registration.isKey() ? Reporter.FAILED : Reporter.CUT_OFF;
     }
     // Good news needs a valid token, and only heartbeats bring a new one.
-    boolean cannotRecover =
-        registrationTokenDeleted && !registration.isKey() && evidence() == Evidence.PROBE;
-    return cannotRecover ? Expectation.EITHER : Expectation.LISTED;
+    return registrationTokenDeleted && !registration.isKey() && evidence() == Evidence.PROBE
+        ? Reporter.TOKEN_REFUSED
+        : Reporter.CONNECTED;
   }
 
   /// No agent and no former token matters, except that only one agent knows of a lost presence. It
   /// forgets the loss when it restarts.
-  private Expectation agentlessExpectation(Reachability reachability) {
+  private Reporter agentlessReporter(Reachability reachability) {
     if (wrapped != null && state == State.RUNNING && !reachability.reachesLeader(wrapped.agent())) {
-      return Expectation.EITHER; // the command has one address, and no balancer
+      return Reporter.CUT_OFF; // the command has one address, and no balancer
     }
     if (state == State.DEAD
         && witness != null
         && (!reachability.reachesLeader(witness.agent())
             || deployment.starts(witness.agent()) != witness.starts())) {
-      return Expectation.EITHER;
+      return Reporter.CUT_OFF;
     }
-    return state == State.RUNNING ? Expectation.LISTED : Expectation.OMITTED;
+    return Reporter.CONNECTED;
   }
 
   private Evidence evidence() {

@@ -13,13 +13,13 @@ import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.FencedWrite;
 import org.consulkv.faults.kv.Outcome;
 import org.consulkv.faults.kv.Sessions;
-import org.consulkv.faults.linearizability.Linearizability;
-import org.consulkv.faults.linearizability.Operation;
-import org.consulkv.faults.linearizability.Operation.Action;
-import org.consulkv.faults.linearizability.Operation.Free;
-import org.consulkv.faults.linearizability.Operation.RefusedSwap;
-import org.consulkv.faults.linearizability.Operation.Swap;
 import org.consulkv.faults.node.Client;
+import org.consulkv.testkit.linearizability.Linearizability;
+import org.consulkv.testkit.linearizability.Operation;
+import org.consulkv.testkit.linearizability.Operation.Action;
+import org.consulkv.testkit.linearizability.Operation.Free;
+import org.consulkv.testkit.linearizability.Operation.RefusedSwap;
+import org.consulkv.testkit.linearizability.Operation.Swap;
 
 /// Locks that all clients compete for. A client creates a session, tries to acquire a lock, writes
 /// under it, and releases it or destroys the session. The holder of a lock is a register that must

@@ -14,10 +14,10 @@ import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.kv.Kv.ReadResult;
 import org.consulkv.faults.kv.Outcome;
-import org.consulkv.faults.linearizability.Linearizability;
-import org.consulkv.faults.linearizability.Operation;
-import org.consulkv.faults.linearizability.Operation.Action;
 import org.consulkv.faults.node.Client;
+import org.consulkv.testkit.linearizability.Linearizability;
+import org.consulkv.testkit.linearizability.Operation;
+import org.consulkv.testkit.linearizability.Operation.Action;
 
 /// Keys that all clients read, write, swap and delete concurrently. The responses must be
 /// linearizable. After some hundred operations a key is replaced by a new one, so that histories

@@ -1,4 +1,4 @@
-package org.consulkv.faults.linearizability;
+package org.consulkv.testkit.linearizability;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.consulkv.faults.linearizability.Operation.Clear;
-import org.consulkv.faults.linearizability.Operation.Free;
-import org.consulkv.faults.linearizability.Operation.Read;
-import org.consulkv.faults.linearizability.Operation.RefusedSwap;
-import org.consulkv.faults.linearizability.Operation.Swap;
-import org.consulkv.faults.linearizability.Operation.Write;
+import org.consulkv.testkit.linearizability.Operation.Clear;
+import org.consulkv.testkit.linearizability.Operation.Free;
+import org.consulkv.testkit.linearizability.Operation.Read;
+import org.consulkv.testkit.linearizability.Operation.RefusedSwap;
+import org.consulkv.testkit.linearizability.Operation.Swap;
+import org.consulkv.testkit.linearizability.Operation.Write;
 
 /// Decides whether the history of a register is linearizable: whether every operation can be
 /// assigned a point in time between its start and its end, so that in this order all operations

@@ -1,6 +1,5 @@
-package org.consulkv.faults.discovery;
+package org.consulkv.testkit.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /// Replays the activity log of a datacenter, and compares it with listings and with the catalog.
 ///
@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /// `starting`. A key that is deleted or replaced has none unless it was failing.
 ///
 /// Threading: confined to one thread.
-final class ActivityReplay {
+public final class ActivityReplay {
   private static final String SERVICE = "web";
   private static final Set<String> OF_NEW_CHECK = Set.of("", "starting", "passing");
   private static final Set<String> OMITTING = Set.of("starting", "warning", "critical", "on");
@@ -40,7 +40,7 @@ final class ActivityReplay {
   private int replayed;
 
   /// @param name the key, or the ID of the instance; empty for a node
-  record Row(
+  public record Row(
       long id,
       long index,
       String kind,
@@ -51,17 +51,18 @@ final class ActivityReplay {
       String from,
       String to) {
 
-    static Row of(JsonNode json) {
+    /// @param field returns a field of a row of `/v1/activity` as text; empty if it is absent
+    public static Row of(UnaryOperator<String> field) {
       return new Row(
-          json.path("ID").asLong(),
-          json.path("Index").asLong(),
-          json.path("Kind").asText(),
-          json.path("Node").asText(),
-          json.path("ServiceName").asText(),
-          json.path("ServiceID").asText() + json.path("Key").asText(),
-          json.path("CheckID").asText(),
-          json.path("From").asText(),
-          json.path("To").asText());
+          Long.parseLong(field.apply("ID")),
+          Long.parseLong(field.apply("Index")),
+          field.apply("Kind"),
+          field.apply("Node"),
+          field.apply("ServiceName"),
+          field.apply("ServiceID") + field.apply("Key"),
+          field.apply("CheckID"),
+          field.apply("From"),
+          field.apply("To"));
     }
 
     /// A key, `NODE/ID` for an instance, `NODE/` for a node, and empty for the cluster.
@@ -82,10 +83,10 @@ final class ActivityReplay {
   /// The passing instances or keys in a consistent response.
   ///
   /// @param owners as [Row#owner]
-  record Listing(boolean isOfKeys, long index, Set<String> owners) {}
+  public record Listing(boolean isOfKeys, long index, Set<String> owners) {}
 
   /// A check of the catalog, after the last row.
-  record Check(String owner, String id, String status) {}
+  public record Check(String owner, String id, String status) {}
 
   private ActivityReplay(List<Row> rows) {
     this.rows = rows;
@@ -96,7 +97,8 @@ final class ActivityReplay {
   ///
   /// @param rows the whole log
   /// @param checks all checks of the catalog
-  static List<String> compare(List<Row> rows, Collection<Listing> listings, List<Check> checks) {
+  public static List<String> compare(
+      List<Row> rows, Collection<Listing> listings, List<Check> checks) {
     var replay = new ActivityReplay(rows);
     for (Listing listing :
         listings.stream().sorted(Comparator.comparingLong(Listing::index)).toList()) {

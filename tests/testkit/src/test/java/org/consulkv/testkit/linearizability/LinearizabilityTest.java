@@ -1,19 +1,19 @@
-package org.consulkv.faults.linearizability;
+package org.consulkv.testkit.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.consulkv.faults.linearizability.Operation.ABSENT;
-import static org.consulkv.faults.linearizability.Operation.NEVER;
+import static org.consulkv.testkit.linearizability.Operation.ABSENT;
+import static org.consulkv.testkit.linearizability.Operation.NEVER;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.faults.linearizability.Operation.Action;
-import org.consulkv.faults.linearizability.Operation.Clear;
-import org.consulkv.faults.linearizability.Operation.Free;
-import org.consulkv.faults.linearizability.Operation.Read;
-import org.consulkv.faults.linearizability.Operation.RefusedSwap;
-import org.consulkv.faults.linearizability.Operation.Swap;
-import org.consulkv.faults.linearizability.Operation.Write;
+import org.consulkv.testkit.linearizability.Operation.Action;
+import org.consulkv.testkit.linearizability.Operation.Clear;
+import org.consulkv.testkit.linearizability.Operation.Free;
+import org.consulkv.testkit.linearizability.Operation.Read;
+import org.consulkv.testkit.linearizability.Operation.RefusedSwap;
+import org.consulkv.testkit.linearizability.Operation.Swap;
+import org.consulkv.testkit.linearizability.Operation.Write;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package org.consulkv.faults.linearizability;
+package org.consulkv.testkit.linearizability;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
-package org.consulkv.faults.linearizability;
+package org.consulkv.testkit.linearizability;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.faults.linearizability.Operation.Action;
-import org.consulkv.faults.linearizability.Operation.Clear;
-import org.consulkv.faults.linearizability.Operation.Free;
-import org.consulkv.faults.linearizability.Operation.Read;
-import org.consulkv.faults.linearizability.Operation.RefusedSwap;
-import org.consulkv.faults.linearizability.Operation.Swap;
-import org.consulkv.faults.linearizability.Operation.Write;
+import org.consulkv.testkit.linearizability.Operation.Action;
+import org.consulkv.testkit.linearizability.Operation.Clear;
+import org.consulkv.testkit.linearizability.Operation.Free;
+import org.consulkv.testkit.linearizability.Operation.Read;
+import org.consulkv.testkit.linearizability.Operation.RefusedSwap;
+import org.consulkv.testkit.linearizability.Operation.Swap;
+import org.consulkv.testkit.linearizability.Operation.Write;
 import org.consulkv.testkit.seed.Gen;
 
 /// Creates random histories.

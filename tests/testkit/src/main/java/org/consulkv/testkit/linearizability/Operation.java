@@ -1,4 +1,4 @@
-package org.consulkv.faults.linearizability;
+package org.consulkv.testkit.linearizability;
 
 /// An operation on a register, as its client observed it. Values are numbers, [#ABSENT] for none;
 /// no other value is written twice.

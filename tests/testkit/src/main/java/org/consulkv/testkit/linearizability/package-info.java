@@ -1,5 +1,5 @@
 /// Histories of concurrent operations, and a check that they are linearizable.
 @NullMarked
-package org.consulkv.faults.linearizability;
+package org.consulkv.testkit.linearizability;
 
 import org.jspecify.annotations.NullMarked;

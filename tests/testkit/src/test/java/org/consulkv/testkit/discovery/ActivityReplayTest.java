@@ -1,13 +1,13 @@
-package org.consulkv.faults.discovery;
+package org.consulkv.testkit.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.faults.discovery.ActivityReplay.Check;
-import org.consulkv.faults.discovery.ActivityReplay.Listing;
-import org.consulkv.faults.discovery.ActivityReplay.Row;
+import org.consulkv.testkit.discovery.ActivityReplay.Check;
+import org.consulkv.testkit.discovery.ActivityReplay.Listing;
+import org.consulkv.testkit.discovery.ActivityReplay.Row;
 import org.junit.jupiter.api.Test;
 
 class ActivityReplayTest {
