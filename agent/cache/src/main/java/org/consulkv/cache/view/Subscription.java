@@ -10,6 +10,7 @@ import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.CallOptions;
@@ -322,6 +323,11 @@ final class Subscription<E> {
     synchronized (this) {
       waiters += count;
       promptWaiters += isPrompt ? count : 0;
+      Invariant.check(
+          0 <= promptWaiters && promptWaiters <= waiters,
+          "a view counts %d waiters, %d of them prompt",
+          waiters,
+          promptWaiters);
     }
     unreadPolls = 0;
     follow();
@@ -443,6 +449,7 @@ final class Subscription<E> {
   /// Stores the poll so that it can be cancelled. Returns false if the view has changed or was
   /// closed since the poll was built.
   private synchronized boolean keepPoll(Future<?> sent, @Nullable ViewCopy<E> base) {
+    Invariant.check(poll == null || poll.isDone(), "a view has two polls");
     poll = sent;
     return !closed && isAt(base);
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.ports.Invariant;
 
 /// Bounds the memory of all views. Each view counts for one share, and views are evicted from the
 /// share that has the most, so that no caller displaces the views of a more modest one:
@@ -103,6 +104,14 @@ final class ViewMemory {
       if (share.size() == 0) {
         shares.remove(owner);
       }
+      Invariant.check(
+          usedBytes >= 0
+              && owners.isEmpty() == shares.isEmpty()
+              && (usedBytes == 0) == owners.isEmpty(),
+          "%d views in %d shares count as %d bytes",
+          owners.size(),
+          shares.size(),
+          usedBytes);
     }
   }
 }

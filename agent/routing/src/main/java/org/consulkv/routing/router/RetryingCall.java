@@ -6,6 +6,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -24,6 +25,9 @@ abstract class RetryingCall<T> {
   private int attempts;
   private long waitedNanos;
   private boolean wasSent;
+
+  /// Whether an attempt may have had an effect.
+  private boolean wasLost;
 
   /// The caller whose waiting place this call holds; null if it has none.
   private @Nullable CallerId waitingAs;
@@ -83,6 +87,11 @@ abstract class RetryingCall<T> {
   abstract void attemptFailed(RpcException failure);
 
   void send(RpcClient rpc, InetSocketAddress server) {
+    Invariant.check(call == null, "two attempts of %s run at once", routedCall.method());
+    Invariant.check(
+        !wasLost || routedCall.repeatable(),
+        "%s is sent again although it may have had an effect",
+        routedCall.method());
     CompletableFuture<Bytes> started =
         rpc.call(server, routedCall.method(), nextRequest(), routedCall.maxWait());
     CompletableFuture<Bytes> sent =
@@ -115,6 +124,7 @@ abstract class RetryingCall<T> {
 
   private void handleFailure(Throwable failure) {
     RpcException rpcFailure = toRpcException(failure);
+    wasLost |= rpcFailure.reason() == Reason.LOST;
     noteFailure(rpcFailure);
     switch (rpcFailure.reason()) {
       case REFUSED -> {

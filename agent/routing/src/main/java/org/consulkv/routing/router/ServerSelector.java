@@ -9,6 +9,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.membership.ServerInfo;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,7 @@ final class ServerSelector {
         order.add((int) randomSource.below(order.size() + 1L), server.id());
       }
     }
+    Invariant.check(order.size() <= all.size(), "a server is twice in the order %s", order);
   }
 
   /// Moves a server that failed or was slow to the end.
