@@ -21,6 +21,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.PidFile;
 import org.consulkv.environment.process.SystemdNotifier;
 import org.consulkv.http.HttpServer;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.CloseTimeoutException;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;
@@ -98,6 +99,7 @@ final class AgentProgram {
               clock,
               timers,
               randomSource,
+              ProcessResources.system(),
               _ -> true,
               secure.tokensCreated());
       int status = serve(loaded, secure, dependencies, shutdown);

@@ -33,6 +33,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
 import org.consulkv.interop.takeover.Takeover;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
@@ -105,6 +106,7 @@ final class TestAgent implements AutoCloseable {
                 new SystemClock(),
                 timers,
                 randomSource,
+                ProcessResources.system(),
                 _ -> true,
                 CompletableFuture.completedStage(null)),
             Extensions.ofAgent());

@@ -39,9 +39,25 @@ public final class CheckRunners implements AutoCloseable {
   private final RandomSource randomSource;
   private final AliasSource aliases;
   private final ResultReporter reporter;
+
   private final ProberFactory probers;
   private final ConcurrentMap<FoldedName, Started> running = new ConcurrentHashMap<>();
 
+  /// Creates the probers of an agent.
+  @FunctionalInterface
+  public interface Probers {
+    /// Access the network, and start processes.
+    Probers SYSTEM = SystemProberFactory::new;
+
+    /// @param tls read again for every connection
+    /// @param remoteOnly whether they never connect to the `RefusedAddresses`, whatever a name
+    ///   resolves or a response redirects to. They then use no proxy, because it would resolve the
+    ///   names
+    ProberFactory open(Supplier<CheckTls> tls, Clock clock, boolean remoteOnly);
+  }
+
+  /// Runs real probes.
+  ///
   /// @param tls read again for every connection
   public CheckRunners(
       CheckSettings settings,
@@ -58,10 +74,10 @@ public final class CheckRunners implements AutoCloseable {
         randomSource,
         aliases,
         listener,
-        new SystemProberFactory(tls, clock));
+        Probers.SYSTEM.open(tls, clock, false));
   }
 
-  CheckRunners(
+  public CheckRunners(
       CheckSettings settings,
       Clock clock,
       Timers timers,
@@ -78,17 +94,9 @@ public final class CheckRunners implements AutoCloseable {
     reporter = new ResultReporter(listener, settings.discardOutput(), clock, timers);
   }
 
-  /// Creates further runners, which never connect to the `RefusedAddresses`, whatever a name
-  /// resolves or a response redirects to. They use no proxy, because it would resolve the names.
-  public CheckRunners forRemoteTargets(CheckListener listener, Supplier<CheckTls> tls) {
-    return new CheckRunners(
-        settings,
-        clock,
-        timers,
-        randomSource,
-        aliases,
-        listener,
-        new SystemProberFactory(tls, clock, true));
+  /// Creates further runners with the same settings.
+  public CheckRunners with(CheckListener listener, ProberFactory others) {
+    return new CheckRunners(settings, clock, timers, randomSource, aliases, listener, others);
   }
 
   /// Starts a check, and stops the one with the same id. The definition must be valid, see

@@ -38,7 +38,7 @@ final class SystemProberFactory implements ProberFactory {
     this(tls, clock, false);
   }
 
-  /// @param remoteOnly see [CheckRunners#forRemoteTargets]
+  /// @param remoteOnly see [CheckRunners.Probers#open]
   SystemProberFactory(Supplier<CheckTls> tls, Clock clock, boolean remoteOnly) {
     this.remoteOnly = remoteOnly;
     this.tls = tls;

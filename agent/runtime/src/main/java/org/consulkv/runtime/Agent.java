@@ -6,10 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManager;
 import org.consulkv.cache.view.Views;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.event.UserEvents;
 import org.consulkv.membership.pool.KeyringOperations;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
@@ -36,6 +39,12 @@ public interface Agent extends AutoCloseable {
 
   /// This node's id, a UUID.
   String nodeId();
+
+  Clock clock();
+
+  RandomSource randomSource();
+
+  ProcessResources resources();
 
   /// The server part of this agent; empty for a client agent.
   Optional<Server> server();

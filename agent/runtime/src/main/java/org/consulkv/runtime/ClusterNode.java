@@ -12,7 +12,6 @@ import org.consulkv.config.security.AclConfig;
 import org.consulkv.environment.StartRollback;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.ServerDirectory;
-import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.AddressBook;
@@ -49,6 +48,7 @@ import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.diagnostics.ServerLinks;
 import org.consulkv.runtime.diagnostics.TokenProbe;
 import org.consulkv.runtime.reload.ReloadableConfig;
+import org.consulkv.runtime.server.AgentDrivers;
 import org.consulkv.runtime.server.ServerNode;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.runtime.upgrade.ClusterUpgrade;
@@ -88,7 +88,7 @@ record ClusterNode(
   static ClusterNode start(
       AgentConfig config,
       AgentDependencies dependencies,
-      AgentNetwork network,
+      AgentDrivers drivers,
       Metrics metrics,
       ClusterMembership cluster,
       List<Extension> extensions,
@@ -102,12 +102,14 @@ record ClusterNode(
             ? server(
                 config,
                 dependencies,
+                drivers,
                 metrics,
                 cluster,
                 ServerNode.start(
                     config,
                     reloadable,
                     dependencies,
+                    drivers,
                     metrics,
                     cluster,
                     parts -> prepareServer(extensions, parts),
@@ -115,7 +117,7 @@ record ClusterNode(
                     rollback),
                 reloadable,
                 tokens)
-            : client(config, dependencies, network, metrics, cluster, reloadable, tokens, rollback);
+            : client(config, dependencies, drivers, metrics, cluster, reloadable, tokens, rollback);
     rollback.add(node.router::close);
     return node;
   }
@@ -129,6 +131,7 @@ record ClusterNode(
   private static ClusterNode server(
       AgentConfig config,
       AgentDependencies dependencies,
+      AgentDrivers drivers,
       Metrics metrics,
       ClusterMembership cluster,
       ServerNode node,
@@ -151,6 +154,7 @@ record ClusterNode(
     Cluster operations =
         operations(
             requestLog(reloadable, dependencies, metrics),
+            drivers.workers(),
             router,
             Optional.of(server),
             node.rpcMethods(),
@@ -184,13 +188,13 @@ record ClusterNode(
   private static ClusterNode client(
       AgentConfig config,
       AgentDependencies dependencies,
-      AgentNetwork network,
+      AgentDrivers drivers,
       Metrics metrics,
       ClusterMembership cluster,
       ReloadableConfig reloadable,
       AgentTokens tokens,
       StartRollback rollback) {
-    RpcClient rpc = network.client(config.addresses().source(), reloadable::tls);
+    RpcClient rpc = drivers.network().client(config.addresses().source(), reloadable::tls);
     rollback.add(rpc::close);
     cluster.guard(rpc);
     if (config.rpcTls().autoEncrypt().tls()) {
@@ -209,6 +213,7 @@ record ClusterNode(
     Cluster operations =
         operations(
             requestLog(reloadable, dependencies, metrics),
+            drivers.workers(),
             router,
             Optional.empty(),
             new RpcMethods(),
@@ -235,11 +240,12 @@ record ClusterNode(
 
   private static Cluster operations(
       RequestLog requestLog,
+      CallWorkers workers,
       Router router,
       Optional<Server> server,
       RpcMethods methods,
       RemoteOperation.Guard<String> claims) {
-    var operations = new Cluster(router, server, methods, CallWorkers::of, requestLog);
+    var operations = new Cluster(router, server, methods, workers, requestLog);
     operations.add(NodeCatalog.OPERATIONS);
     operations.add(NodeKeyChecks.operations(claims));
     operations.add(RemoteRegistry.operations());

@@ -95,11 +95,12 @@ final class LocalServices implements AutoCloseable {
   static LocalServices start(
       AgentConfig config,
       AgentDependencies dependencies,
+      CheckRunners.Probers probers,
       Metrics metrics,
       ClusterMembership cluster,
       ClusterNode node,
       StartRollback rollback) {
-    Executor virtual = Thread::startVirtualThread;
+    Executor virtual = dependencies.resources().blocking();
     Cluster operations = node.operations();
     String name = config.node().name();
     var writer = new FencedWriter(operations, name, node.tokens()::agent);
@@ -136,7 +137,7 @@ final class LocalServices implements AutoCloseable {
                     config.agentless().enabled(),
                     dependencies.timers()),
                 listener,
-                node.tls()::checks);
+                probers.open(node.tls()::checks, dependencies.clock(), false));
     CheckRunners runners = newRunners.apply(state);
     rollback.add(runners::close);
     Registrations registrations =
@@ -198,7 +199,9 @@ final class LocalServices implements AutoCloseable {
             new KeyCheckRunner(
                 OwnCheck.SERVERS,
                 client,
-                listener -> runners.forRemoteTargets(listener, node.tls()::checks),
+                listener ->
+                    runners.with(
+                        listener, probers.open(node.tls()::checks, dependencies.clock(), true)),
                 config.checks().updateInterval(),
                 new Account(HeapShare.SERVER_CHECKS::bytes),
                 dependencies.timers(),
@@ -212,7 +215,8 @@ final class LocalServices implements AutoCloseable {
             dependencies.identity().nodeId(),
             () -> catalog.view().thenApply(view -> view.node().map(row -> row.id()).orElse("")),
             ownChecks::moveFrom,
-            dependencies.timers());
+            dependencies.timers(),
+            virtual);
     rollback.add(formerNames::close);
     dependencies.identity().directory().map(DataDirectory::path).ifPresent(formerNames::start);
     PeriodicTask copyRemoval =

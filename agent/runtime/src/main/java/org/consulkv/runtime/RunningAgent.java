@@ -20,14 +20,16 @@ import org.consulkv.environment.process.FileDescriptorLimit;
 import org.consulkv.environment.process.InstrumentedTimers;
 import org.consulkv.environment.process.UncaughtFailures;
 import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.AddressFinder;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.event.UserEvents;
-import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.KeyringOperations;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.registry.local.LocalService;
 import org.consulkv.registry.local.LocalState;
@@ -45,6 +47,7 @@ import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.self.AgentSelfBuilder;
+import org.consulkv.runtime.server.AgentDrivers;
 import org.consulkv.runtime.server.ServerHealthGauges;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
@@ -109,7 +112,7 @@ public final class RunningAgent implements Agent {
             () -> LocalService.tagsByName(local.state().services()),
             dependencies.randomSource(),
             cluster::fire,
-            WorkerThreads.of("events", 1));
+            dependencies.resources().pools().of("events", 1));
     cluster.onEvent(events::receive);
 
     var maintenance =
@@ -119,7 +122,8 @@ public final class RunningAgent implements Agent {
             node.operations(),
             node.tokens()::agent,
             dependencies.timers(),
-            dependencies.randomSource());
+            dependencies.randomSource(),
+            dependencies.resources().blocking());
     maintenance.start(cluster, node.server());
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
@@ -152,25 +156,25 @@ public final class RunningAgent implements Agent {
       LoadedConfig loaded, AgentDependencies dependencies, List<Extension> extensions) {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     Thread.setDefaultUncaughtExceptionHandler(new UncaughtFailures(() -> ended.complete(1)));
-    return assemble(loaded, dependencies, extensions, AgentNetwork.DEDICATED, ended);
+    return assemble(loaded, dependencies, extensions, AgentDrivers.SYSTEM, ended);
   }
 
   /// Like [#start], in the process of another application: changes no global state.
   ///
-  /// @param network [AgentNetwork#DEDICATED], unless many agents share their threads
+  /// @param drivers [AgentDrivers#SYSTEM], unless many agents share their threads
   public static RunningAgent startEmbedded(
       LoadedConfig loaded,
       AgentDependencies dependencies,
       List<Extension> extensions,
-      AgentNetwork network) {
-    return assemble(loaded, dependencies, extensions, network, new CompletableFuture<>());
+      AgentDrivers drivers) {
+    return assemble(loaded, dependencies, extensions, drivers, new CompletableFuture<>());
   }
 
   private static RunningAgent assemble(
       LoadedConfig loaded,
       AgentDependencies given,
       List<Extension> extensions,
-      AgentNetwork network,
+      AgentDrivers drivers,
       CompletableFuture<Integer> ended) {
     AgentConfig config = loaded.config();
     for (String key : config.extensionKeys()) {
@@ -185,9 +189,11 @@ public final class RunningAgent implements Agent {
         given.withTimers(new InstrumentedTimers(given.timers(), given.clock(), metrics));
     try (var rollback = new StartRollback()) {
       rollback.add(metrics::close);
-      Runnable removeAgent = MemoryPlan.PROCESS.addAgent(config.role().server());
+      MemoryPlan memory = dependencies.resources().memory();
+      Runnable removeAgent = memory.addAgent(config.role().server());
       rollback.add(removeAgent);
-      ClusterMembership cluster = ClusterMembership.start(config, dependencies, network, metrics);
+      ClusterMembership cluster =
+          ClusterMembership.start(config, dependencies, drivers.network(), metrics);
       rollback.add(() -> SERVER_LOG.info("shutting down server"));
       rollback.add(cluster::close);
       Optional<AddressFinder> finder =
@@ -206,18 +212,17 @@ public final class RunningAgent implements Agent {
           };
       ClusterNode node =
           ClusterNode.start(
-              config, dependencies, network, metrics, cluster, extensions, fatal, rollback);
+              config, dependencies, drivers, metrics, cluster, extensions, fatal, rollback);
       if (config.role().server()) {
         join.run(); // only now does it know its cluster
       }
       Runnable removeState =
-          node.server()
-              .map(server -> MemoryPlan.PROCESS.addState(server.capacity()::used))
-              .orElse(() -> {});
+          node.server().map(server -> memory.addState(server.capacity()::used)).orElse(() -> {});
       rollback.add(removeState);
       cluster.await();
       LocalServices local =
-          LocalServices.start(config, dependencies, metrics, cluster, node, rollback);
+          LocalServices.start(
+              config, dependencies, drivers.probers(), metrics, cluster, node, rollback);
       rollback.add(local::close);
       var agent =
           new RunningAgent(
@@ -311,6 +316,21 @@ public final class RunningAgent implements Agent {
   @Override
   public String nodeId() {
     return dependencies.identity().nodeId();
+  }
+
+  @Override
+  public Clock clock() {
+    return dependencies.clock();
+  }
+
+  @Override
+  public RandomSource randomSource() {
+    return dependencies.randomSource();
+  }
+
+  @Override
+  public ProcessResources resources() {
+    return dependencies.resources();
   }
 
   @Override

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.cache.view.ViewCalls;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.ServerCondition;
-import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -27,6 +27,7 @@ import org.consulkv.registry.sync.RegistryOperations;
 import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.routing.query.QueryFailover;
 import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FakeCluster;
 import org.consulkv.routing.router.FencedWriter;
@@ -134,7 +135,14 @@ class ClusterTest {
               });
       server =
           Server.start(
-              log, state, time, time, new SeededRandomSource(1), new SystemHeap(), config, context);
+              log,
+              state,
+              time,
+              time,
+              new SeededRandomSource(1),
+              ProcessResources.system(),
+              config,
+              context);
       network.leads = leads;
       network.peer = new RpcPeer("10.0.0.2:1", "", "", true, "");
       if (leads) {
@@ -502,7 +510,7 @@ class ClusterTest {
             leader.cluster.router(),
             Optional.of(leader.server),
             methods,
-            _ -> encodings::add,
+            new CallWorkers(encodings::add, leader.cluster.router().timers()),
             RequestLog.NO_WARNINGS)
         .add(NodeCatalog.OPERATIONS);
     List<QueryOptions> idle = new ArrayList<>();

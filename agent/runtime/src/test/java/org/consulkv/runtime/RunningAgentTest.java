@@ -24,14 +24,15 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.environment.Version;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.membership.Member;
-import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.router.Router;
 import org.consulkv.runtime.self.AgentSelf;
+import org.consulkv.runtime.server.AgentDrivers;
 import org.consulkv.runtime.server.CatchUpGate;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -249,6 +250,7 @@ class RunningAgentTest {
             new SystemClock(),
             failing,
             random,
+            ProcessResources.system(),
             _ -> true,
             CompletableFuture.completedStage(null));
 
@@ -256,7 +258,7 @@ class RunningAgentTest {
             () -> {
               try (RunningAgent agent =
                   RunningAgent.startEmbedded(
-                      load(), dependencies, List.of(), AgentNetwork.DEDICATED)) {
+                      load(), dependencies, List.of(), AgentDrivers.SYSTEM)) {
                 agent.awaitStart();
               }
             })
@@ -332,6 +334,7 @@ class RunningAgentTest {
                 new SystemClock(),
                 timers,
                 new SystemRandomSource(),
+                ProcessResources.system(),
                 _ -> true,
                 tokensCreated),
             List.of());

@@ -2,6 +2,7 @@ package org.consulkv.http;
 
 import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -54,6 +55,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
 import org.consulkv.http.listener.ListenerTls;
+import org.consulkv.http.listener.RequestHandlers;
 import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.Api;
@@ -70,10 +72,6 @@ import org.consulkv.http.security.keyring.KeyringRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.memory.MemoryPlan;
-import org.consulkv.limits.queuing.WorkerThreads;
-import org.consulkv.ports.SystemClock;
-import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.routing.router.ReadYourWrites;
@@ -81,7 +79,6 @@ import org.consulkv.runtime.Agent;
 import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.upgrade.ClusterUpgrade;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
@@ -139,31 +136,42 @@ public final class HttpServer implements AutoCloseable {
             config.http().responseHeaders(),
             agent.eventLoops(),
             MemoryBudget.INPUT,
-            MemoryPlan.PROCESS.openRequests());
+            agent.resources().openRequests());
     ListenerTls tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
     try (var rollback = new StartRollback()) {
-      AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
+      AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), agent.clock());
       rollback.add(audit::close);
       ApiDispatcher api = api(agent, audit);
       HttpListener listener = HttpListener.start(listening, api, tls);
       rollback.add(listener::close);
-      serveCalls(agent, api, listener, audit);
+      serveCalls(agent, api, listener::loop, audit);
       rollback.commit();
       return new HttpServer(listener, audit, agent.autoCertificate());
     }
   }
 
+  /// Starts the API without a listener and without the audit log. It answers the requests that
+  /// other agents forward, and those that the caller passes to the result.
+  ///
+  /// @param loops supplies the event loop of each forwarded request
+  public static RequestHandlers serve(Agent agent, Supplier<EventLoop> loops) {
+    ApiDispatcher api = api(agent);
+    serveCalls(agent, api, loops, AuditLog.DISABLED);
+    return api;
+  }
+
   private static void serveCalls(
-      Agent agent, ApiDispatcher api, HttpListener listener, AuditLog audit) {
+      Agent agent, ApiDispatcher api, Supplier<EventLoop> loops, AuditLog audit) {
     AgentConfig config = agent.config();
     new ForwardedRequestHandler(
             (method, target, headers, origin) ->
                 api.openForwarded(method, target, headers, verified(origin, agent)),
             config.http().maxHeaderBytes(),
-            listener::loop,
+            loops,
             new ReadYourWrites(agent.server(), agent.router().timers()),
             agent.cluster().seenStates(),
-            MemoryPlan.PROCESS.openRequests(),
+            agent.resources().openRequests(),
+            agent.router().timers(),
             new AccessLog(agent.cluster().requestLog()))
         .addTo(
             agent.rpc(),
@@ -201,8 +209,8 @@ public final class HttpServer implements AutoCloseable {
   private static ApiDispatcher api(Agent agent, AuditLog audit) {
     ApiConfig config = ApiConfig.of(agent.config());
     AgentConfig agentConfig = agent.config();
-    var waits = new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
-    Executor mayBlock = Thread::startVirtualThread;
+    var waits = new WaitTimes(agent.randomSource(), config.defaultWait(), config.maxWait());
+    Executor mayBlock = agent.resources().blocking();
     var forwarder = new RequestForwarder(agent, waits, mayBlock);
 
     Authenticator access =
@@ -221,11 +229,13 @@ public final class HttpServer implements AutoCloseable {
             .orElseGet(() -> Gateway.ofClientAgent(config.datacenter(), access));
     var views =
         new ViewReads(
-            agent.views(), QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests());
+            agent.views(),
+            agent.resources().requestWorkers("query"),
+            agent.resources().openRequests());
     ReadHandler reading =
         new ReadHandler(
             () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
-            new SystemRandomSource(),
+            agent.randomSource(),
             config.defaultWait(),
             config.maxWait(),
             requested -> agent.router().waitLimit(requested),
@@ -238,12 +248,21 @@ public final class HttpServer implements AutoCloseable {
             () -> agent.server().map(Server::waitingQueries).orElse(0) + views.waiting());
     var bodies =
         new BodyDecoder(
-            WorkerThreads.of("decode", WorkerThreads.FOR_REQUESTS),
-            MemoryPlan.PROCESS.openRequests());
+            agent.resources().requestWorkers("decode"),
+            agent.resources().openRequests(),
+            agent.router().timers());
     var dispatcher = new CompletableFuture<ApiDispatcher>();
     dispatcher.complete(
         new ApiDispatcher(
-            new Api(config, gateway, forwarder, access, bodies, agent.server().isPresent()),
+            new Api(
+                config,
+                gateway,
+                forwarder,
+                access,
+                bodies,
+                agent.clock(),
+                agent.resources().blocking(),
+                agent.server().isPresent()),
             routes(agent, config, reading, mayBlock, dispatcher),
             audit,
             new AccessLog(agent.cluster().requestLog())));
@@ -266,11 +285,7 @@ public final class HttpServer implements AutoCloseable {
       ReadHandler reading,
       Executor mayBlock,
       CompletableFuture<ApiDispatcher> dispatcher) {
-    var kv =
-        new KvRoutes(
-            reading,
-            agent.cluster(),
-            agent.server().map(Server::clock).orElseGet(SystemClock::new));
+    var kv = new KvRoutes(reading, agent.cluster(), agent.clock());
     Supplier<Routes> kvAndStatus =
         () -> {
           Routes routes = new Routes();
@@ -312,21 +327,25 @@ public final class HttpServer implements AutoCloseable {
     new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);
-    new ActivityRoutes(reading, agent.server().map(Server::clock).orElseGet(SystemClock::new))
-        .addTo(routes);
+    new ActivityRoutes(reading, agent.clock()).addTo(routes);
     new OperatorRoutes(reading).addTo(routes);
     new UsageRoute(reading, config.datacenter(), agent::datacenters).addTo(routes);
     new LoadRoutes(reading, agent::callers).addTo(routes);
     new UpgradeRoutes(new ClusterUpgrade(agent.cluster())).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
     new SnapshotRoutes(reading, agent.config().process().spool()).addTo(routes);
-    var filters = new LocalFilters(QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests());
+    var filters =
+        new LocalFilters(
+            agent.resources().requestWorkers("query"),
+            agent.resources().openRequests(),
+            agent.router().timers());
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
     addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
     new DiagnosticsRoutes(
-            () -> agent.config().process().enableDebug(), WorkerThreads.of("diagnostics", 8))
+            () -> agent.config().process().enableDebug(),
+            agent.resources().pools().of("diagnostics", 8))
         .addTo(routes);
     new DoctorRoutes(agent.diagnostics()).addTo(routes);
     new ConflictRoutes(reading, agent.registrations().replacements()).addTo(routes);
@@ -349,8 +368,7 @@ public final class HttpServer implements AutoCloseable {
   /// Adds the routes for this agent's own services, checks, members and tokens.
   private static void addLocal(
       Agent agent, ApiConfig config, LocalFilters filters, Executor mayBlock, Routes routes) {
-    WaitTimes waits =
-        new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
+    WaitTimes waits = new WaitTimes(agent.randomSource(), config.defaultWait(), config.maxWait());
     var changes = new LocalChanges(agent, mayBlock);
     var registry =
         new RegistryChoice(agent.cluster(), agent.local(), agent.config().agentless().enabled());

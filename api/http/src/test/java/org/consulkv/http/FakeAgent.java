@@ -23,12 +23,15 @@ import org.consulkv.checks.probe.network.CheckTls;
 import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.security.AclConfig;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.event.UserEvent;
 import org.consulkv.membership.event.UserEvents;
 import org.consulkv.membership.pool.KeyringOperations;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
@@ -109,7 +112,7 @@ final class FakeAgent implements Agent {
             router,
             server,
             rpc,
-            CallWorkers::of,
+            CallWorkers.PROCESS,
             new RequestLog(config.log()::slowRequestThreshold, () -> {}, timers));
     cluster.add(QueryFailover.OPERATIONS);
     cluster.add(List.of(RemoteTokens.OPERATION));
@@ -138,7 +141,7 @@ final class FakeAgent implements Agent {
                 clock,
                 timers,
                 randomSource,
-                CallWorkers::execute,
+                CallWorkers.PROCESS::execute,
                 () -> 1 << 24,
                 config.cache(),
                 _ -> _ -> {}),
@@ -197,6 +200,21 @@ final class FakeAgent implements Agent {
   @Override
   public String nodeId() {
     return RunningApi.NODE_ID;
+  }
+
+  @Override
+  public Clock clock() {
+    return new SystemClock();
+  }
+
+  @Override
+  public RandomSource randomSource() {
+    return new SystemRandomSource();
+  }
+
+  @Override
+  public ProcessResources resources() {
+    return ProcessResources.system();
   }
 
   @Override

@@ -20,8 +20,8 @@ import org.consulkv.config.address.ListenAddress;
 import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.SystemClock;
-import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.routing.router.Router.Leadership;
@@ -130,7 +130,7 @@ final class RunningApi implements AutoCloseable {
             new SystemClock(),
             timers,
             new SystemRandomSource(),
-            new SystemHeap(),
+            ProcessResources.system(),
             serverConfig,
             context(config, ClusterContext.of(ClusterContext.none(serverConfig).pool(), cluster)));
 

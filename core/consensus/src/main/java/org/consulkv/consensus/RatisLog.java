@@ -36,13 +36,13 @@ import org.consulkv.consensus.supervisor.RatisSupervisor;
 import org.consulkv.consensus.supervisor.StartupTracker;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.DurableLog;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
-import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemTimers;
@@ -55,7 +55,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 /// majority. Group commit lets many commands share one entry and one fsync.
 ///
 /// Threading: thread-safe. Outcomes are completed on the apply thread of Ratis.
-public final class RatisLog<R> implements ReplicatedLog<R> {
+public final class RatisLog<R> implements DurableLog<R> {
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(100);
@@ -224,6 +224,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   /// @return fails with a `DamagedLogException` if acknowledged commands may be missing and no
   ///   other server has them, or with another `IOException` if the directory cannot be used. The
   ///   log must still be closed then
+  @Override
   public CompletableFuture<Void> opened() {
     return opened.copy();
   }
@@ -234,10 +235,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
         .handle((_, noLeader) -> noLeader == null ? PeriodicTask.UNTIL_WOKEN : CATCH_UP_PAUSE);
   }
 
-  /// Starts a cluster on a log that was opened without members, with this server as the only voter.
-  /// Blocks until it leads, or for some seconds.
-  ///
-  /// @throws IOException if the log is in use or cannot be written
+  @Override
   public void bootstrap(Peer self) throws IOException {
     RatisNode<R> node = supervisor.node();
     if (node == null) {

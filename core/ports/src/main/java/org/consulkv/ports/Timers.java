@@ -1,6 +1,8 @@
 package org.consulkv.ports;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Schedules tasks. They must not block, because they run on an event loop or on the timer thread.
 ///
@@ -14,6 +16,16 @@ public interface Timers {
 
   /// Runs the task once after the delay. A negative delay counts as zero.
   Scheduled after(Duration delay, Runnable task);
+
+  /// As [CompletableFuture#completeOnTimeout], in the time of these timers.
+  default <T> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, @Nullable T value, Duration timeout) {
+    if (!future.isDone()) {
+      Scheduled expiry = after(timeout, () -> future.complete(value));
+      var _ = future.whenComplete((_, _) -> expiry.cancel());
+    }
+    return future;
+  }
 
   /// Reports a failure of a background task that continues. An agent's timers log and count it.
   default void taskFailed(String name, Throwable cause) {

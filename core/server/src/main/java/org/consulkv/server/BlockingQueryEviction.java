@@ -2,6 +2,7 @@ package org.consulkv.server;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -48,15 +49,17 @@ final class BlockingQueryEviction {
   }
 
   static PeriodicTask start(
-      LogHealth health, ReadBarrier reads, BlockingQueries queries, Timers timers) {
+      LogHealth health,
+      ReadBarrier reads,
+      BlockingQueries queries,
+      Timers timers,
+      Executor mayBlock) {
     PeriodicTask task =
         new PeriodicTask(
             "query_eviction",
             timers,
             Backoff.fixed(INTERVAL),
-            _ ->
-                CompletableFuture.supplyAsync(
-                    () -> evict(health, reads, queries), Thread::startVirtualThread));
+            _ -> CompletableFuture.supplyAsync(() -> evict(health, reads, queries), mayBlock));
     task.startAfter(PeriodicTask.UNTIL_WOKEN);
     health.onChange(_ -> task.wake());
     return task;

@@ -35,7 +35,13 @@ final class CheckComponents {
             dependencies.context().observer());
     probes =
         new ServerProbes(
-            SOURCES, HeapShare.SERVER_CHECKS::bytes, engine.writes, engine.reads, state, timers);
+            SOURCES,
+            HeapShare.SERVER_CHECKS::bytes,
+            engine.writes,
+            engine.reads,
+            state,
+            timers,
+            dependencies.resources().blocking());
     engine.capabilities.provide(TtlMonitor.class, ttls).provide(ServerProbes.class, probes);
   }
 }

@@ -44,6 +44,8 @@ final class ClusterComponents {
             engine.writes,
             clock,
             dependencies.random(),
+            timers,
+            dependencies.resources().pools(),
             context.observer());
     autopilotConfig =
         new AutopilotConfigStore(engine.writes, store::snapshot, timers, context.autopilot());

@@ -52,7 +52,7 @@ final class DiscoveryComponents {
             engine.blockingQueries.evaluator(),
             config.thresholds(),
             config.datacenter());
-    removals = new Removals(store::snapshot, clock, timers, Thread::startVirtualThread);
+    removals = new Removals(store::snapshot, clock, timers, dependencies.resources().blocking());
     members = new AbsentMembers(context.pool(), store::snapshot, clock, timers);
     reconciler =
         new Reconciler(

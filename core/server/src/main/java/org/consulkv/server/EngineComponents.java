@@ -2,13 +2,12 @@ package org.consulkv.server;
 
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.blocking.BlockingQueries;
-import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.capacity.StoreCapacity;
 import org.consulkv.server.engine.gateway.CallerMeter;
@@ -59,6 +58,7 @@ final class EngineComponents implements AutoCloseable {
     Timers timers = dependencies.timers();
     ServerConfig config = dependencies.config();
     ClusterContext context = dependencies.context();
+    ProcessResources resources = dependencies.resources();
 
     var leaderWait = new LeaderWait(timers, dependencies.random());
     log.onLeaderReady(leaderWait::leaderReady);
@@ -67,8 +67,8 @@ final class EngineComponents implements AutoCloseable {
 
     var capacity =
         new StoreCapacity(
-            dependencies.heap(),
-            MemoryPlan.PROCESS,
+            resources.heap(),
+            resources.memory(),
             store::bytes,
             () -> log.status().peers().size() < 2,
             clock);
@@ -86,10 +86,12 @@ final class EngineComponents implements AutoCloseable {
         new BlockingQueries(
             reads::snapshot,
             timers,
-            QueryEvaluator.newWorkers(),
+            resources.requestWorkers("query"),
             config.limits().parked(),
-            MemoryPlan.PROCESS.openRequests());
-    eviction = BlockingQueryEviction.start(log.health(), reads, blockingQueries, timers);
+            resources.openRequests());
+    eviction =
+        BlockingQueryEviction.start(
+            log.health(), reads, blockingQueries, timers, resources.blocking());
     leaderCheck = BlockingQueryEviction.startLeaderCheck(reads, blockingQueries, timers);
 
     load = new CallerLoad(clock);
@@ -120,6 +122,7 @@ final class EngineComponents implements AutoCloseable {
             dependencies.random(),
             blockingQueries,
             dependencies.timers(),
+            dependencies.resources().blocking(),
             limiter,
             capabilities);
     return Gateway.ofServer(

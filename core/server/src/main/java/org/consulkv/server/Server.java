@@ -7,12 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Clock;
-import org.consulkv.ports.Heap;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
-import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.cluster.autopilot.ReplicaComparison;
 import org.consulkv.server.cluster.condition.ServerConditions;
@@ -137,7 +136,7 @@ public final class Server implements AutoCloseable {
                 clock,
                 timers,
                 randomSource,
-                new SystemHeap(),
+                ProcessResources.system(),
                 config,
                 ClusterContext.none(config)));
     server.keyValue.reaper.start();
@@ -152,12 +151,13 @@ public final class Server implements AutoCloseable {
       Clock clock,
       Timers timers,
       RandomSource randomSource,
-      Heap heap,
+      ProcessResources resources,
       ServerConfig config,
       ClusterContext context) {
     Server server =
         new Server(
-            new ServerDependencies(log, store, clock, timers, randomSource, heap, config, context));
+            new ServerDependencies(
+                log, store, clock, timers, randomSource, resources, config, context));
     server.discovery.members.start();
     server.cluster.replicas.start();
     server.keyValue.reaper.start();

@@ -1,8 +1,8 @@
 package org.consulkv.server;
 
 import java.util.function.Consumer;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Clock;
-import org.consulkv.ports.Heap;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
@@ -19,7 +19,7 @@ record ServerDependencies(
     Clock clock,
     Timers timers,
     RandomSource random,
-    Heap heap,
+    ProcessResources resources,
     ServerConfig config,
     ClusterContext context) {
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -75,7 +76,7 @@ public final class TestServer {
             time,
             time,
             new SeededRandomSource(1),
-            heap,
+            ProcessResources.system().withHeap(heap),
             config,
             ClusterContext.of(pool));
     log.lead(true);

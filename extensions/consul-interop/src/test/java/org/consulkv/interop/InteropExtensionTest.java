@@ -18,7 +18,7 @@ import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.environment.process.AgentDependencies;
-import org.consulkv.membership.pool.AgentNetwork;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
@@ -26,6 +26,7 @@ import org.consulkv.ports.SystemTimers;
 import org.consulkv.rpc.ForeignProtocol;
 import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.RunningAgent;
+import org.consulkv.runtime.server.AgentDrivers;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
 import org.consulkv.state.Outcome;
@@ -102,10 +103,11 @@ class InteropExtensionTest {
             new SystemClock(),
             timers,
             random,
+            ProcessResources.system(),
             _ -> true,
             CompletableFuture.completedStage(null)),
         List.of(extensions),
-        AgentNetwork.DEDICATED);
+        AgentDrivers.SYSTEM);
   }
 
   private static final class NoLog implements LogControl {

@@ -34,8 +34,8 @@ import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.login.LoginExtension;
-import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.CloseWatchdog;
@@ -46,6 +46,7 @@ import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
 import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.RunningAgent;
+import org.consulkv.runtime.server.AgentDrivers;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.UnusableStateException;
@@ -116,10 +117,11 @@ public final class EmbeddedAgent implements AutoCloseable {
                   clock,
                   timers,
                   random,
+                  ProcessResources.system(),
                   builder.reachable,
                   CompletableFuture.completedStage(null)),
               extensions(),
-              AgentNetwork.DEDICATED);
+              AgentDrivers.SYSTEM);
       stopActions.push(agent::close);
       builder.registries.forEach(agent.metrics()::exportTo);
       coreActions = stopActions.size();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cache.view.Views;
@@ -29,9 +30,11 @@ public final class ViewPersistence implements AutoCloseable {
 
   private final Optional<SavedViews> saved;
   private final PeriodicTask saving;
+  private final Executor mayBlock;
 
   /// Restores the saved views. If this agent saves none, deletes those of an earlier run.
   public ViewPersistence(AgentConfig config, AgentDependencies dependencies, Views views) {
+    mayBlock = dependencies.resources().blocking();
     Optional<SavedViewsFile> file =
         dependencies.identity().directory().map(DataDirectory::path).map(SavedViewsFile::new);
     saved =
@@ -53,10 +56,10 @@ public final class ViewPersistence implements AutoCloseable {
                   views.outages().checkEnd(views.context().cluster().router().serversInReach());
                   save();
                 })
-            .on(Thread::startVirtualThread);
+            .on(mayBlock);
     saving.startAfter(SAVE_INTERVAL);
     // A crash must not bring the views back. The round would block the thread that wakes it.
-    views.onInvalidation(() -> Thread.startVirtualThread(saving::wake));
+    views.onInvalidation(() -> mayBlock.execute(saving::wake));
   }
 
   /// Restores the saved views whose operations were declared after the start of the agent.
@@ -92,7 +95,7 @@ public final class ViewPersistence implements AutoCloseable {
   public void close() {
     saving.close();
     if (saved.isPresent()) {
-      CompletableFuture.runAsync(AsyncErrors.reporting(this::save), Thread::startVirtualThread)
+      CompletableFuture.runAsync(AsyncErrors.reporting(this::save), mayBlock)
           .completeOnTimeout(null, LAST_SAVE_SECONDS, TimeUnit.SECONDS)
           .join();
     }

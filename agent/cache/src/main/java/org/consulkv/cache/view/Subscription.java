@@ -77,6 +77,7 @@ final class Subscription<E> {
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(30);
   private static final int BASE_BYTES = 1024;
 
+  private final long number;
   private final Views.Key key;
   private final Subject<E> subject;
   private final long subjectBytes;
@@ -146,6 +147,7 @@ final class Subscription<E> {
 
   @SuppressWarnings("unchecked") // the caller has the subject with its type
   Subscription(Views.Key key, Views views) {
+    number = views.nextSubscriptionNumber();
     this.key = key;
     this.views = views;
     subject = (Subject<E>) key.subject();
@@ -166,6 +168,11 @@ final class Subscription<E> {
   private SharedCall sharedCall(boolean byLeader) {
     return new SharedCall(
         () -> call(new Call(byLeader, false, Duration.ZERO)), context.workers(), context.clock());
+  }
+
+  /// Increases with each subscription of the agent.
+  long number() {
+    return number;
   }
 
   Views.Key key() {

@@ -3,6 +3,8 @@ package org.consulkv.cache.view;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +32,6 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.routing.router.CallOptions;
-import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.Reply;
 import org.consulkv.routing.router.SeenStates.SeenState;
@@ -93,6 +94,7 @@ public final class Views implements AutoCloseable {
   private final ViewContext context;
   private final CachePolicy policy;
   private final UnaryOperator<View<?>> overlay;
+  private final AtomicLong subscriptionNumbers = new AtomicLong();
   private final Map<Key, Subscription<?>> subscriptions = new ConcurrentHashMap<>();
   private final ViewMemory memory;
   private final OutageLog outages;
@@ -150,7 +152,7 @@ public final class Views implements AutoCloseable {
             dependencies.clock(),
             dependencies.timers(),
             dependencies.randomSource(),
-            CallWorkers::execute,
+            cluster.workers()::execute,
             HeapShare.CACHE::bytes,
             config.cache(),
             metric -> counters.computeIfAbsent(metric, metrics::counter));
@@ -254,7 +256,7 @@ public final class Views implements AutoCloseable {
     if (change == Timelines.Change.REWOUND) {
       invalidation.forget(datacenter);
       selections.clear();
-      subscriptions.values().stream()
+      oldestFirst().stream()
           .filter(subscription -> subscription.key().datacenter().equals(datacenter))
           .forEach(Subscription::forgetState);
       invalidate((view, _) -> view.datacenter().equals(datacenter), false);
@@ -288,7 +290,7 @@ public final class Views implements AutoCloseable {
   /// Applies the test to every view, and notifies the listener if any was outdated.
   private void invalidate(Invalidation.Test test, boolean isRevoked) {
     boolean hasFound = false;
-    for (Subscription<?> subscription : subscriptions.values()) {
+    for (Subscription<?> subscription : oldestFirst()) {
       hasFound |= subscription.invalidate(test, isRevoked);
     }
     if (hasFound) {
@@ -296,8 +298,19 @@ public final class Views implements AutoCloseable {
     }
   }
 
+  /// The order of the map differs between processes, because some subjects hash by identity.
+  private List<Subscription<?>> oldestFirst() {
+    return subscriptions.values().stream()
+        .sorted(Comparator.comparingLong(Subscription::number))
+        .toList();
+  }
+
+  long nextSubscriptionNumber() {
+    return subscriptionNumbers.incrementAndGet();
+  }
+
   private void expire() {
-    for (Subscription<?> subscription : subscriptions.values()) {
+    for (Subscription<?> subscription : oldestFirst()) {
       if (policy.expires(subscription.unread())) {
         context.count(CounterMetric.CACHE_EVICT_EXPIRED, 1);
         subscription.close();
@@ -471,7 +484,7 @@ public final class Views implements AutoCloseable {
   ///
   /// @param wanted selects the subjects
   public Stream<SavedView> save(Predicate<Subject<?>> wanted) {
-    return subscriptions.values().stream()
+    return oldestFirst().stream()
         .filter(subscription -> wanted.test(subscription.key().subject()))
         .flatMap(subscription -> {
           ViewCopy<?> copy = subscription.lastKnown();

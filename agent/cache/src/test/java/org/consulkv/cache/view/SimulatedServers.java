@@ -40,6 +40,7 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.routing.query.QueryFailover;
+import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.Router;
@@ -215,7 +216,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
               router(time, new SeededRandomSource(name.hashCode())),
               Optional.of(server),
               methods,
-              _ -> executor,
+              new CallWorkers(executor, time),
               RequestLog.NO_WARNINGS)
           .add(
               Stream.of(
@@ -345,7 +346,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
                 router(timers, random),
                 Optional.empty(),
                 new RpcMethods(),
-                _ -> workers,
+                new CallWorkers(workers, time),
                 RequestLog.NO_WARNINGS),
             () -> 1000,
             time,

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.environment.directory.AgentIdentity;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -23,10 +24,11 @@ public record AgentDependencies(
     Clock clock,
     Timers timers,
     RandomSource randomSource,
+    ProcessResources resources,
     Predicate<InetSocketAddress> reachable,
     CompletionStage<Void> tokensCreated) {
   public AgentDependencies withTimers(Timers other) {
     return new AgentDependencies(
-        identity, log, reloaded, clock, other, randomSource, reachable, tokensCreated);
+        identity, log, reloaded, clock, other, randomSource, resources, reachable, tokensCreated);
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ final class BindingFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   private final Optional<Path> path;
+  private final Executor mayBlock;
   private final AtomicReference<@Nullable Content> unsaved = new AtomicReference<>();
   private boolean closed;
 
@@ -45,16 +47,18 @@ final class BindingFile implements AutoCloseable {
   /// A server with its gossip address.
   record Server(String name, Address address) {}
 
-  private BindingFile(Optional<Path> path) {
+  private BindingFile(Optional<Path> path, Executor mayBlock) {
+    this.mayBlock = mayBlock;
     this.path = path;
   }
 
   /// Nothing is stored on a server, whose log has the identity of its cluster.
-  static BindingFile of(Optional<Path> directory, AgentConfig config) {
+  static BindingFile of(Optional<Path> directory, AgentConfig config, Executor mayBlock) {
     return new BindingFile(
         directory
             .filter(_ -> !config.role().server())
-            .map(data -> data.resolve("serf").resolve("cluster")));
+            .map(data -> data.resolve("serf").resolve("cluster")),
+        mayBlock);
   }
 
   /// Returns a hash of each entry of `retry_join`, which may contain a secret.
@@ -115,7 +119,7 @@ final class BindingFile implements AutoCloseable {
   /// Writes in the background. Of several calls in a row, the last one counts.
   void save(Content content) {
     if (path.isPresent() && unsaved.getAndSet(content) == null) {
-      Thread.startVirtualThread(this::write);
+      mayBlock.execute(this::write);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
@@ -67,6 +68,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
   private final RandomSource randomSource;
+  private final Executor mayBlock;
 
   private final Map<String, String> joinErrors = new TreeMap<>(); // guarded by itself
 
@@ -75,10 +77,11 @@ public final class ClusterMembership implements AutoCloseable {
     datacenter = config.node().datacenter();
     name = config.node().name();
     randomSource = parts.randomSource();
+    mayBlock = parts.resources().blocking();
 
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
-    file = BindingFile.of(parts.identity().directory().map(DataDirectory::path), config);
+    file = BindingFile.of(parts.identity().directory().map(DataDirectory::path), config, mayBlock);
     binding =
         new ClusterBinding(
             config.role().server(),
@@ -124,7 +127,7 @@ public final class ClusterMembership implements AutoCloseable {
             address -> JoinAttempt.join(pool.await(), address),
             parts.timers(),
             parts.randomSource(),
-            Thread::startVirtualThread);
+            mayBlock);
     servers.onChange(autoJoin::joinMissing);
     return autoJoin;
   }
@@ -491,7 +494,7 @@ public final class ClusterMembership implements AutoCloseable {
             lostServers,
             timers,
             randomSource,
-            Thread::startVirtualThread,
+            mayBlock,
             onGiveUp);
     retryJoins.add(one);
     one.start();

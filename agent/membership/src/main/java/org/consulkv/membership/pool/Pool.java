@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -41,9 +42,7 @@ import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.membership.Member;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.ports.SystemClock;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +105,7 @@ final class Pool implements AutoCloseable {
                 new PoolAdmission(config, inWan, binding),
                 inWan),
             keys.load(config.gossip().encrypt().key()),
-            new SystemClock(), // must agree with the timers of the pool's event loop
+            parts.resources().blocking(),
             parts.randomSource(),
             new PoolListener() {
               @Override
@@ -141,7 +140,7 @@ final class Pool implements AutoCloseable {
       AgentNetwork sockets,
       PoolConfig config,
       Keyring keyring,
-      Clock clock,
+      Executor mayBlock,
       RandomSource randomSource,
       PoolListener listener) {
     Member self =
@@ -153,9 +152,9 @@ final class Pool implements AutoCloseable {
                 MemberStatus.ALIVE,
                 config.versions()));
     CompletableFuture<GossipPool> started = new CompletableFuture<>();
-    Thread.startVirtualThread(() -> {
+    mayBlock.execute(() -> {
       try {
-        GossipPool pool = sockets.pool(config, keyring, clock, randomSource, listener);
+        GossipPool pool = sockets.pool(config, keyring, randomSource, listener);
         var _ = pool.setAckPayload(RunningMember.NO_KEY);
         started.complete(pool);
       } catch (IOException | RuntimeException | Error e) {

@@ -18,6 +18,7 @@ import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
@@ -61,6 +62,7 @@ final class TestClusterMember implements AutoCloseable {
                 new SystemClock(),
                 timers,
                 randomSource,
+                ProcessResources.system(),
                 _ -> true,
                 CompletableFuture.completedStage(null)),
             AgentNetwork.DEDICATED,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ public final class FormerNames implements AutoCloseable {
   private static final int FAILURES_BEFORE_WARNING = 10;
 
   private final String node;
+  private final Executor mayBlock;
   private final String id;
   private final Function<String, CompletableFuture<Void>> moveFrom;
   private final Supplier<CompletableFuture<String>> registeredId;
@@ -50,7 +52,9 @@ public final class FormerNames implements AutoCloseable {
       String id,
       Supplier<CompletableFuture<String>> registeredId,
       Function<String, CompletableFuture<Void>> moveFrom,
-      Timers timers) {
+      Timers timers,
+      Executor mayBlock) {
+    this.mayBlock = mayBlock;
     this.node = node;
     this.id = id;
     this.registeredId = registeredId;
@@ -107,7 +111,7 @@ public final class FormerNames implements AutoCloseable {
               save();
               return pending.isEmpty() ? PeriodicTask.UNTIL_WOKEN : Duration.ZERO;
             },
-            Thread::startVirtualThread);
+            mayBlock);
   }
 
   private List<String> lines() {

@@ -1,7 +1,7 @@
 package org.consulkv.registry.keycheck;
 
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +20,7 @@ public final class ServerChecks implements AutoCloseable {
   private final Function<KeyCheckClient, KeyCheckRunner> newRunner;
 
   /// That of an ended leadership may not be closed yet when the next one starts.
-  private final Set<KeyCheckRunner> runners = new HashSet<>();
+  private final Set<KeyCheckRunner> runners = new LinkedHashSet<>();
 
   private Consumer<KeyCheckRunner> reloaded = _ -> {};
   private boolean closed;

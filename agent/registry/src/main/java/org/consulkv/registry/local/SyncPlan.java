@@ -1,8 +1,10 @@
 package org.consulkv.registry.local;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -203,7 +205,7 @@ public final class SyncPlan {
   /// @param token the secret of the ACL token for the change; empty for none
   public record SyncStep(CatalogCommand command, Map<CatalogItem, Long> covers, String token) {
     public SyncStep {
-      covers = Map.copyOf(covers);
+      covers = Collections.unmodifiableMap(new LinkedHashMap<>(covers));
     }
 
     /// The version of an item that the step covers.

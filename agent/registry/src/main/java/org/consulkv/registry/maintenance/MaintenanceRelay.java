@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
@@ -37,6 +38,7 @@ public final class MaintenanceRelay implements Maintenance.Agents {
   private static final int MAX_ERROR_LENGTH = 500;
 
   private final String node;
+  private final Executor mayBlock;
   private final Registrations registrations;
   private final Cluster operations;
   private final Supplier<String> token;
@@ -52,7 +54,9 @@ public final class MaintenanceRelay implements Maintenance.Agents {
       Cluster operations,
       Supplier<String> token,
       Timers timers,
-      RandomSource randomSource) {
+      RandomSource randomSource,
+      Executor mayBlock) {
+    this.mayBlock = mayBlock;
     node = cluster.self().name();
     this.registrations = registrations;
     this.operations = operations;
@@ -88,14 +92,13 @@ public final class MaintenanceRelay implements Maintenance.Agents {
   @Override
   public CompletableFuture<Void> send(Change change) {
     return change.node().equals(node)
-        ? CompletableFuture.runAsync(
-            () -> registrations.maintain(change), Thread::startVirtualThread)
+        ? CompletableFuture.runAsync(() -> registrations.maintain(change), mayBlock)
         : tickets.issue(change);
   }
 
   private void received(Bytes ticket) {
     if (ticket.length() == TICKET_BYTES && fetches.tryAcquire()) {
-      Thread.startVirtualThread(() -> {
+      mayBlock.execute(() -> {
         try {
           fetchAndApply(ticket.toUtf8());
         } catch (CompletionException | ApiException e) {

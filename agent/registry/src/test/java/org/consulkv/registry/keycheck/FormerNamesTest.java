@@ -32,7 +32,8 @@ class FormerNamesTest {
                   moved.complete(former + " after " + lookups);
                   return new CompletableFuture<>();
                 },
-                timers)) {
+                timers,
+                Thread::startVirtualThread)) {
       names.start(directory);
       assertThat(moved).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("old after 2");
     }

@@ -3,6 +3,7 @@ package org.consulkv.registry.sync;
 import java.util.Optional;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
+import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FakeCluster;
 import org.consulkv.routing.router.FencedWriter;
@@ -26,7 +27,13 @@ public final class RegistryOperations {
   /// The operations for the catalog and for key checks, all on the calling thread. Only the node
   /// `node1` may be claimed.
   public static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
-    var cluster = new Cluster(router, server, methods, _ -> Runnable::run, RequestLog.NO_WARNINGS);
+    var cluster =
+        new Cluster(
+            router,
+            server,
+            methods,
+            new CallWorkers(Runnable::run, router.timers()),
+            RequestLog.NO_WARNINGS);
     cluster.add(NodeCatalog.OPERATIONS);
     cluster.add(
         NodeKeyChecks.operations((node, _, _) -> {

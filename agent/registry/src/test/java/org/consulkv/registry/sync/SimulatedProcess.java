@@ -26,7 +26,7 @@ import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.Swim;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.ports.SystemHeap;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Timers;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.registry.local.LocalAliasSource;
@@ -105,7 +105,7 @@ final class SimulatedProcess implements ClusterMembers {
                 cluster.time,
                 timers,
                 cluster.randomSource,
-                new SystemHeap(),
+                ProcessResources.system(),
                 ServerConfig.of(name, id, "dc1", ip),
                 ClusterContext.of(this));
     state =

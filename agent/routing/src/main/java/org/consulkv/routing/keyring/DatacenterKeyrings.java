@@ -55,7 +55,7 @@ public final class DatacenterKeyrings implements KeyringOperations {
         KEYRING,
         request -> {
           RpcPeer peer = RpcPeer.current();
-          Envelope envelope = CallWorkers.envelope(request.token(), peer);
+          Envelope envelope = CallWorkers.PROCESS.envelope(request.token(), peer);
           String action = Ascii.lower(request.action().name());
           return rpc.audit()
               .run(

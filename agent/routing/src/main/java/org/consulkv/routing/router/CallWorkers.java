@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
+import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -22,52 +23,60 @@ import org.consulkv.server.engine.gateway.Envelope;
 public final class CallWorkers {
   private static final int MAX_WAITING = 4096;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-  private static final FairQueue QUEUE =
-      FairQueue.forWork(
-          Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-          QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("long calls")));
-  private static final Executor SHARED = of(CallerId.SYSTEM);
 
-  private CallWorkers() {}
+  /// Shared by all agents of this process, because they share its processors.
+  public static final CallWorkers PROCESS =
+      new CallWorkers(Thread::startVirtualThread, QueueLimits.REAL_TIME);
+
+  private final Executor threads;
+  private final FairQueue queue;
+  private final Executor shared;
+
+  /// @param threads starts each task at once
+  public CallWorkers(Executor threads, Timers timers) {
+    this.threads = threads;
+    queue =
+        FairQueue.forWork(
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+            QueueLimits.of(MAX_WAITING, MAX_WAIT, timers, Overload.of("long calls")));
+    shared = of(CallerId.SYSTEM);
+  }
 
   /// Runs the first step of a call in its caller's turn. The result fails with an [Overload] error
   /// if the queue is full or the wait is too long; the step has not run then.
-  public static CompletableFuture<Void> start(CallerId caller, Runnable step) {
+  public CompletableFuture<Void> start(CallerId caller, Runnable step) {
     // A copy, because cancelling the call must not free the slot of a step that continues.
-    return QUEUE
-        .run(caller, () -> CompletableFuture.runAsync(step, Thread::startVirtualThread))
-        .copy();
+    return queue.run(caller, () -> CompletableFuture.runAsync(step, threads)).copy();
   }
 
   /// As [#start], for a step whose result comes later. Its turn ends when it returns.
-  public static <T> CompletableFuture<T> compose(
-      CallerId caller, Supplier<CompletableFuture<T>> step) {
+  public <T> CompletableFuture<T> compose(CallerId caller, Supplier<CompletableFuture<T>> step) {
     var started = new AtomicReference<CompletableFuture<T>>();
     return start(caller, () -> started.set(step.get())).thenCompose(_ -> started.get());
   }
 
   /// Returns the executor for the later steps of a caller's calls.
-  public static Executor of(CallerId caller) {
-    return QUEUE.executor(caller, Thread::startVirtualThread);
+  public Executor of(CallerId caller) {
+    return queue.executor(caller, threads);
   }
 
   /// Returns the executor for the calls of an agent whose token is not resolved yet.
-  public static Executor of(RpcPeer peer) {
+  public Executor of(RpcPeer peer) {
     return of(CallerId.ofAddress(peer.ip()));
   }
 
   /// Runs work that is not that of one caller, such as the wake-up of equal blocking queries.
-  public static void execute(Runnable task) {
-    SHARED.execute(task);
+  public void execute(Runnable task) {
+    shared.execute(task);
   }
 
   /// The envelope of the call that this thread handles.
-  public static Envelope envelope(String secret) {
+  public Envelope envelope(String secret) {
     return envelope(secret, RpcPeer.current());
   }
 
   /// The envelope of a call, which continues on these threads after a wait.
-  public static Envelope envelope(String secret, RpcPeer peer) {
+  public Envelope envelope(String secret, RpcPeer peer) {
     return Envelope.of(secret, peer, of(peer));
   }
 }

@@ -69,7 +69,7 @@ public final class Cluster {
   private final SeenStates seen;
   private final RetryableWrites retryable;
   private final Timelines timelines = new Timelines();
-  private final Function<RpcPeer, Executor> workers;
+  private final CallWorkers workers;
 
   /// Null on a client agent.
   private final @Nullable OperationHandler handler;
@@ -96,12 +96,12 @@ public final class Cluster {
 
   /// @param server empty on a client agent
   /// @param methods those that client agents may call
-  /// @param workers returns the threads for the long steps of a caller's operations
+
   public Cluster(
       Router router,
       Optional<Server> server,
       RpcMethods methods,
-      Function<RpcPeer, Executor> workers,
+      CallWorkers workers,
       RequestLog requestLog) {
     this.requestLog = requestLog;
     this.router = router;
@@ -152,6 +152,10 @@ public final class Cluster {
 
   public Timelines timelines() {
     return timelines;
+  }
+
+  public CallWorkers workers() {
+    return workers;
   }
 
   public Router router() {
@@ -451,7 +455,7 @@ public final class Cluster {
   /// can arrive faster than they are decoded. So does all that is decoded from it meanwhile.
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> decode(
       Call<?, R> call, Bytes answer) {
-    Executor worker = workers.apply(RpcPeer.SELF);
+    Executor worker = workers.of(RpcPeer.SELF);
     if (answer.length() <= MemoryBudget.SMALL_BYTES) {
       Reply<R> reply = reply(call, answer);
       return call.declared().isShort.test(reply.value())

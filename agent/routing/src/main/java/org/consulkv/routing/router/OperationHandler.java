@@ -2,9 +2,7 @@ package org.consulkv.routing.router;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -78,18 +76,14 @@ public final class OperationHandler {
 
   private final RpcMethods methods;
   private final RequestLog requestLog;
-  private final Function<RpcPeer, Executor> workers;
+  private final CallWorkers workers;
 
   /// The waiting calls of other agents that are no views. Every agent has some, so ending them lets
   /// it learn of a purge at once.
-  private final Set<ParkedQuery> standing = ConcurrentHashMap.newKeySet();
+  private final OpenCalls<ParkedQuery> standing = new OpenCalls<>();
 
   OperationHandler(
-      Server server,
-      RpcMethods methods,
-      Function<RpcPeer, Executor> workers,
-      RequestLog requestLog,
-      long process) {
+      Server server, RpcMethods methods, CallWorkers workers, RequestLog requestLog, long process) {
     this.process = process;
     this.requestLog = requestLog;
     this.server = server;
@@ -97,7 +91,7 @@ public final class OperationHandler {
     this.workers = workers;
 
     server.onPurge(
-        () -> workers.apply(RpcPeer.SELF).execute(() -> standing.forEach(ParkedQuery::expire)));
+        () -> workers.of(RpcPeer.SELF).execute(() -> standing.forEach((_, wait) -> wait.expire())));
   }
 
   /// @param route runs a received operation here, or forwards it
@@ -151,7 +145,7 @@ public final class OperationHandler {
               .apply(new Call<>(declared, operation, frame.options(), origin))
               .thenCompose(reply -> {
                 Executor executor =
-                    declared.isShort.test(reply.value()) ? Runnable::run : workers.apply(peer);
+                    declared.isShort.test(reply.value()) ? Runnable::run : workers.of(peer);
                 return CompletableFuture.supplyAsync(
                     () -> encodeOrRefuse(declared, operation, reply), allowance.boundTo(executor));
               });
@@ -182,18 +176,18 @@ public final class OperationHandler {
     if (permitted == null || frame.operation().length() <= MemoryBudget.SMALL_BYTES) {
       return declared.has(Trait.COSTLY)
           ? CompletableFuture.completedFuture(start)
-              .thenComposeAsync(Supplier::get, workers.apply(peer))
+              .thenComposeAsync(Supplier::get, workers.of(peer))
           : start.get();
     }
     String token = frame.options().token();
-    Envelope envelope = Envelope.of(token, peer, workers.apply(peer)).countedElsewhere();
+    Envelope envelope = Envelope.of(token, peer, workers.of(peer)).countedElsewhere();
     if (!declared.has(Trait.UNLIMITED)) { // a denial here never reaches the limit in admit
       envelope.limitedAs(declared.method().name(), true);
     }
     Provenance arrival = server.provenance(null);
     return reportingRevocation(
             server.gateway().execute(envelope, new RequirePermission(permitted)), token, arrival)
-        .thenCompose(_ -> CallWorkers.compose(envelope.callerId(), start));
+        .thenCompose(_ -> workers.compose(envelope.callerId(), start));
   }
 
   /// A read whose reply has no room is an overload, which the client may retry, and no failure of
@@ -248,7 +242,7 @@ public final class OperationHandler {
             return next.apply(trail);
           }
           Envelope arrival =
-              Envelope.of("", peer, workers.apply(peer))
+              Envelope.of("", peer, workers.of(peer))
                   .ignoringToken(true)
                   .limitedAs(method, !operation.isQuery());
           return server.gateway().authenticate(arrival).thenCompose(_ -> next.apply(trail));
@@ -350,7 +344,7 @@ public final class OperationHandler {
     }
 
     private Envelope ofCaller(AuditTrail trail) {
-      Executor worker = workers.apply(origin.peer());
+      Executor worker = workers.of(origin.peer());
       if (origin.isServer()) {
         return Envelope.of(Caller.SYSTEM, worker);
       }
@@ -529,15 +523,9 @@ public final class OperationHandler {
         }
 
         if (!origin.isSelf() && !declared.isCacheable()) {
-          standing.add(wait);
+          standing.add(result, wait);
         }
-        AsyncErrors.whenDone(
-            result,
-            (_, _) -> {
-              standing.remove(wait);
-
-              wait.cancel();
-            });
+        AsyncErrors.whenDone(result, (_, _) -> wait.cancel());
         origin.beginWait(true);
         Provenance known = options.known();
         Provenance now = provenance(envelope);

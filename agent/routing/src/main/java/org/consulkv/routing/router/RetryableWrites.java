@@ -1,10 +1,8 @@
 package org.consulkv.routing.router;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.membership.ServerInfo;
@@ -47,7 +45,7 @@ public final class RetryableWrites {
   private final AtomicLong numbers = new AtomicLong();
 
   /// The terms of the attempts that other agents have not answered yet.
-  private final Map<CompletableFuture<?>, TermPosition> open = new ConcurrentHashMap<>();
+  private final OpenCalls<TermPosition> open = new OpenCalls<>();
 
   /// On a server, it only says whether attempts are possible.
   private volatile Known known;
@@ -122,7 +120,7 @@ public final class RetryableWrites {
 
   /// Asks the new leader itself, because this agent's usual server may be the frozen one.
   private void askNewLeader(ServerInfo leader) {
-    if (open.values().stream().findAny().isEmpty()) {
+    if (!open.hasAny()) {
       known = expired();
       return;
     }
@@ -171,12 +169,10 @@ public final class RetryableWrites {
   /// Fails the answer to a forwarded attempt with an unknown outcome when its term has ended.
   ///
   /// @param attempt null for none
-  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
   public <T> CompletableFuture<T> endingWithTerm(
       @Nullable WriteAttempt attempt, CompletableFuture<T> answer) {
     if (attempt != null && !attempt.isInquiry()) {
-      open.put(answer, attempt.after());
-      AsyncErrors.whenDone(answer, (_, _) -> open.remove(answer));
+      open.add(answer, attempt.after());
     }
     return answer;
   }

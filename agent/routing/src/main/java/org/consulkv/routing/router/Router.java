@@ -70,8 +70,7 @@ public final class Router implements AutoCloseable {
   private volatile @Nullable ServerInfo reportedLeader;
 
   /// The queries of [#movable] that are unanswered, with the address of their server.
-  private final Map<CompletableFuture<?>, InetSocketAddress> openQueries =
-      new ConcurrentHashMap<>();
+  private final OpenCalls<InetSocketAddress> openQueries = new OpenCalls<>();
 
   private final AtomicLong writes = new AtomicLong();
   private volatile long unreachableUntilNanos;
@@ -211,7 +210,6 @@ public final class Router implements AutoCloseable {
   /// frozen or cut off would keep it until its connection times out.
   ///
   /// @param blocks whether it may wait for so long that the server becomes the leader first
-  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
   CompletableFuture<Bytes> movable(
       InetSocketAddress server, boolean blocks, CompletableFuture<Bytes> query) {
     ServerInfo reported = reportedLeader;
@@ -223,7 +221,7 @@ public final class Router implements AutoCloseable {
       return query;
     }
     var answer = new CompletableFuture<Bytes>();
-    openQueries.put(answer, server);
+    openQueries.add(answer, server);
     AsyncErrors.whenDone(
         query,
         (bytes, failure) -> {
@@ -233,12 +231,7 @@ public final class Router implements AutoCloseable {
             answer.completeExceptionally(failure);
           }
         });
-    AsyncErrors.whenDone(
-        answer,
-        (_, _) -> {
-          openQueries.remove(answer);
-          query.cancel(false);
-        });
+    AsyncErrors.whenDone(answer, (_, _) -> query.cancel(false));
     return answer;
   }
 
@@ -311,7 +304,7 @@ public final class Router implements AutoCloseable {
     record Datacenter(String datacenter) implements Destination {}
   }
 
-  RandomSource randomSource() {
+  public RandomSource randomSource() {
     return randomSource;
   }
 

@@ -63,7 +63,7 @@ public final class AutoEncryptHandler {
     if (!tls.autoEncrypt().allowTls()) {
       throw refused("auto_encrypt.allow_tls is not set on this server");
     }
-    Envelope envelope = CallWorkers.envelope(request.token());
+    Envelope envelope = CallWorkers.PROCESS.envelope(request.token());
     return audit.run(
         new CallAudit.Call(
             SIGN.name(),
@@ -91,8 +91,10 @@ public final class AutoEncryptHandler {
     return claims
         .requireCertifiable(
             caller, request.node(), member -> member.mayHaveRequested(request.publicKey()))
-        .thenCompose(
-            _ -> server.gateway().execute(Envelope.of(caller, CallWorkers.of(caller.id())), sign))
+        .thenCompose(_ ->
+            server
+                .gateway()
+                .execute(Envelope.of(caller, CallWorkers.PROCESS.of(caller.id())), sign))
         .thenApply(signed -> {
           LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
           boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FakeCluster;
 import org.consulkv.server.discovery.query.ExecuteOptions;
@@ -17,6 +18,7 @@ import org.consulkv.server.discovery.query.RemoteDatacenters;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.telemetry.log.RequestLog;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 class QueryFailoverTest {
@@ -29,7 +31,7 @@ class QueryFailoverTest {
             network.router(1, 100),
             Optional.empty(),
             new RpcMethods(),
-            _ -> Runnable::run,
+            new CallWorkers(Runnable::run, new VirtualTime()),
             RequestLog.NO_WARNINGS);
     cluster.add(QueryFailover.OPERATIONS);
     network.server("s1", "dc1");

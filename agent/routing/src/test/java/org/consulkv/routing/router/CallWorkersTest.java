@@ -15,10 +15,10 @@ class CallWorkersTest {
     CompletableFuture<String> other;
     try {
       for (int i = 0; i < 10_000 && !last.isDone(); i++) {
-        last = CallWorkers.start(CallerId.ofToken("noisy"), proceed::join);
+        last = CallWorkers.PROCESS.start(CallerId.ofToken("noisy"), proceed::join);
       }
       other =
-          CallWorkers.compose(
+          CallWorkers.PROCESS.compose(
               CallerId.ofToken("other"), () -> CompletableFuture.completedFuture("served"));
     } finally {
       proceed.complete(true);

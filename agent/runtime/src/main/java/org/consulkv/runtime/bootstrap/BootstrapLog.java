@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consensus.RatisLog;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.DurableLog;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogHealth;
@@ -23,18 +23,18 @@ import org.consulkv.ports.ReplicatedLog;
 ///
 /// Threading: thread-safe; one lock guards changes and serializes listeners.
 public final class BootstrapLog<R> implements ReplicatedLog<R> {
-  private final RatisLog<R> log;
+  private final DurableLog<R> log;
   private final List<LeadershipListener> listeners = new ArrayList<>();
   private volatile boolean serves;
   private boolean leads;
 
-  private BootstrapLog(RatisLog<R> log, boolean serves) {
+  private BootstrapLog(DurableLog<R> log, boolean serves) {
     this.log = log;
     this.serves = serves;
   }
 
   /// @param bootstrap whether to reject commands until [#serve]
-  public static <R> BootstrapLog<R> of(RatisLog<R> log, boolean bootstrap) {
+  public static <R> BootstrapLog<R> of(DurableLog<R> log, boolean bootstrap) {
     BootstrapLog<R> guarded = new BootstrapLog<>(log, !bootstrap);
     log.onLeadership(guarded::leadershipChanged);
     return guarded;

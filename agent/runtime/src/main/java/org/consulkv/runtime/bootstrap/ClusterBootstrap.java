@@ -97,6 +97,7 @@ public final class ClusterBootstrap implements AutoCloseable {
       BootstrapVote vote,
       ServerBootstrapState bootstrapState,
       Timers timers,
+      Executor blockingExecutor,
       RandomSource randomSource) {
     ClusterBootstrap bootstrap =
         new ClusterBootstrap(
@@ -107,7 +108,7 @@ public final class ClusterBootstrap implements AutoCloseable {
             vote,
             bootstrapState,
             timers,
-            Thread::startVirtualThread,
+            blockingExecutor,
             randomSource);
     servers.onChange(bootstrap::startRound);
     bootstrap.startRound();

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.release.Release;
@@ -67,7 +68,8 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
       BootstrapVote vote,
       ClusterStateFile file,
       Supplier<List<Checksum>> checksums,
-      Function<String, CompletableFuture<Void>> leave) {
+      Function<String, CompletableFuture<Void>> leave,
+      Executor mayBlock) {
     serve(rpcMethods, REPORT, _ -> completedFuture(report.get()));
     String release = Release.current().description();
     serve(
@@ -91,8 +93,7 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
         request -> {
           String cluster = identity(request).toString();
           // Writes a file, which must not block the event loop.
-          return CompletableFuture.supplyAsync(
-              () -> new Consent(file.adopt(cluster)), Thread::startVirtualThread);
+          return CompletableFuture.supplyAsync(() -> new Consent(file.adopt(cluster)), mayBlock);
         });
     serve(rpcMethods, LEAVE, server -> leave.apply(server.id()).thenApply(_ -> new Empty()));
   }

@@ -78,8 +78,12 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
 
   /// Creates a detector that does not vote before [#start].
   public static RecoveryDetector of(
-      ClusterStateFile file, ClusterRpc client, Timers timers, Consumer<String> stop) {
-    return new RecoveryDetector(file, client, timers, Thread::startVirtualThread, stop);
+      ClusterStateFile file,
+      ClusterRpc client,
+      Timers timers,
+      Executor mayBlock,
+      Consumer<String> stop) {
+    return new RecoveryDetector(file, client, timers, mayBlock, stop);
   }
 
   /// Starts to compare identities.

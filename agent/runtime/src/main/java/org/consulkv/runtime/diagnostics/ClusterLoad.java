@@ -59,7 +59,9 @@ public record ClusterLoad(String node, Optional<Server> server, ServerLinks link
   }
 
   private static CompletableFuture<List<CallerRates>> callers(Server server, String token) {
-    return server.gateway().execute(CallWorkers.envelope(token), new LoadOperations.Callers());
+    return server
+        .gateway()
+        .execute(CallWorkers.PROCESS.envelope(token), new LoadOperations.Callers());
   }
 
   private static Report sum(Stream<Answer> answers) {

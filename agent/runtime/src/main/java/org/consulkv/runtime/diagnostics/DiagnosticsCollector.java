@@ -104,7 +104,7 @@ public final class DiagnosticsCollector implements Diagnostics {
 
   private CompletableFuture<AgentDiagnostics> answer(Server own, String token) {
     return own.gateway()
-        .authenticate(CallWorkers.envelope(token))
+        .authenticate(CallWorkers.PROCESS.envelope(token))
         .thenCompose(caller -> {
           caller.require(Permission.OPERATOR_READ);
           return ofAgent();

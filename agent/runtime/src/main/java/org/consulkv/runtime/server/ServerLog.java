@@ -6,13 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.api.LimitConfig;
 import org.consulkv.consensus.InMemoryLog;
-import org.consulkv.consensus.RatisLog;
 import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.consensus.config.RaftObserver;
 import org.consulkv.consensus.config.RatisLogConfig;
@@ -23,6 +21,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.DurableLog;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
@@ -64,6 +63,7 @@ record ServerLog(
       AgentConfig config,
       ReloadableConfig reloadable,
       AgentDependencies dependencies,
+      LogFactory logs,
       StateMachine<Outcome> store,
       Consumer<? super Throwable> fatal,
       VerifiedServers servers,
@@ -100,6 +100,7 @@ record ServerLog(
             file,
             new ClusterRpc(rpc, servers, file),
             dependencies.timers(),
+            dependencies.resources().blocking(),
             reason -> fatal.accept(new AgentException(reason)));
     ClusterRpc.addIdentityMethod(rpcMethods, file, recovery);
     // A read replica starts as a non-voter, or it would start an election before it is a member.
@@ -109,8 +110,7 @@ record ServerLog(
     List<Peer> members = first ? List.of(self) : replica;
     RatisLogConfig settings = settings(config, reloadable, nodeId, directory, members, observer);
     try {
-      RatisLog<Outcome> raft =
-          RatisLog.start(settings, store, fatal, servers, rpcMethods, recovery);
+      DurableLog<Outcome> raft = logs.start(settings, store, fatal, servers, rpcMethods, recovery);
       BootstrapLog<Outcome> log = BootstrapLog.of(raft, file.isBootstrapping());
       log.onLeadership(leads -> {
         if (leads && file.cluster().isEmpty()) { // written by a release without cluster identities
@@ -139,7 +139,7 @@ record ServerLog(
 
   /// The addresses of the other servers: those in the pool, and members of the log that the pool
   /// does not know.
-  private static Set<InetSocketAddress> otherServers(
+  private static List<InetSocketAddress> otherServers(
       String self, List<ServerInfo> pool, LogStatus log) {
     Map<String, InetSocketAddress> others = new HashMap<>();
     for (Peer peer : log.peers()) {
@@ -147,7 +147,7 @@ record ServerLog(
     }
     pool.forEach(server -> others.put(server.id(), server.address()));
     others.remove(self);
-    return Set.copyOf(others.values());
+    return others.values().stream().distinct().toList();
   }
 
   private static RatisLogConfig settings(

@@ -18,21 +18,17 @@ import org.consulkv.environment.StartRollback;
 import org.consulkv.environment.directory.LostStateCheck;
 import org.consulkv.environment.directory.ServerMetadataFile;
 import org.consulkv.environment.process.AgentDependencies;
-import org.consulkv.environment.process.ServerPort;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.limits.queuing.WorkerThreads;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.LogStatus;
-import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.rpc.RpcConnections;
-import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.runtime.bootstrap.BootstrapVote;
 import org.consulkv.runtime.bootstrap.ClusterBootstrap;
@@ -97,6 +93,7 @@ public record ServerNode(
       AgentConfig config,
       ReloadableConfig reloadable,
       AgentDependencies dependencies,
+      AgentDrivers drivers,
       Metrics metrics,
       ClusterMembership cluster,
       Function<ServerParts, Consumer<Server>> extensions,
@@ -112,9 +109,10 @@ public record ServerNode(
           ServerMetadataFile.requireRecent(
               data, config.raft().rejoinAgeMax(), dependencies.clock().now());
         });
-    ServerPort.requireFree(bind, number);
-    Store store = new Store(HeapShare.CHANGE_LOG.bytes(), WorkerThreads.of("state-settle", 1));
-    store.applyLargeCommandsOn(WorkerThreads.of("state-large", 1));
+    drivers.network().requireFree(bind, number);
+    ProcessResources.Pools pools = dependencies.resources().pools();
+    Store store = new Store(HeapShare.CHANGE_LOG.bytes(), pools.of("state-settle", 1));
+    store.applyLargeCommandsOn(pools.of("state-large", 1));
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
 
@@ -122,9 +120,9 @@ public record ServerNode(
       rpcMethods.audit().enable();
     }
     RpcClient rpc =
-        RpcConnections.start(
-                "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable())
-            .from(config.addresses().source());
+        drivers
+            .network()
+            .serverClient(config.addresses().source(), reloadable::tls, dependencies.reachable());
     rollback.add(rpc::close);
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
     rollback.add(servers::close);
@@ -141,6 +139,7 @@ public record ServerNode(
             config,
             reloadable,
             dependencies,
+            drivers.log(),
             instrumentedStore,
             fatal,
             servers,
@@ -156,7 +155,7 @@ public record ServerNode(
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc, limit);
     rollback.add(server::close);
-    Executor conditionLog = WorkerThreads.of("condition-log", 1);
+    Executor conditionLog = pools.of("condition-log", 1);
     ConditionLog.start(server.conditions(), conditionLog);
     extend.accept(server);
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
@@ -189,7 +188,7 @@ public record ServerNode(
                               data,
                               dependencies.clock(),
                               dependencies.timers(),
-                              Thread::startVirtualThread)));
+                              dependencies.resources().blocking())));
             });
     var node =
         new ServerNode(
@@ -237,7 +236,8 @@ public record ServerNode(
         vote,
         log.file(),
         server.replicas()::sample,
-        id -> server.capability(RaftOperations.class).removePeer(id));
+        id -> server.capability(RaftOperations.class).removePeer(id),
+        dependencies.resources().blocking());
     return log.bootstrap()
         .map(durable -> {
           ServerBootstrapState bootstrapState =
@@ -251,6 +251,7 @@ public record ServerNode(
               vote,
               bootstrapState,
               dependencies.timers(),
+              dependencies.resources().blocking(),
               dependencies.randomSource());
         });
   }
@@ -272,7 +273,7 @@ public record ServerNode(
         dependencies.clock(),
         dependencies.timers(),
         dependencies.randomSource(),
-        new SystemHeap(),
+        dependencies.resources(),
         server,
         new ClusterContext(
             pool,
@@ -302,7 +303,7 @@ public record ServerNode(
                     server::leads,
                     dependencies.clock(),
                     dependencies.timers(),
-                    SnapshotOperations.THREADS));
+                    server.capability(SnapshotOperations.class).threads()));
     snapshots.ifPresent(started -> {
       server
           .capability(SnapshotOperations.class)

@@ -64,7 +64,7 @@ final class AgentlessServiceRead implements PendingResponse {
       throw new ApiException(ErrorKind.NOT_FOUND, "unknown service ID: " + read.id());
     }
     Service service = found.value().getFirst().service();
-    long leftNanos = deadlineNanos - System.nanoTime();
+    long leftNanos = deadlineNanos - request.api().clock().nanos();
     if (leftNanos <= 0
         || !serviceJson.hash(service).equals(request.query().first(Parameter.HASH))) {
       serviceJson.respond(request, service);

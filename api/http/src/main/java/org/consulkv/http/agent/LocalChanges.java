@@ -1,8 +1,8 @@
 package org.consulkv.http.agent;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.runtime.Agent;
@@ -15,7 +15,7 @@ import org.consulkv.server.engine.permission.Permission;
 ///
 /// Threading: thread-safe.
 public final class LocalChanges {
-  private static final long MAX_WAIT_SECONDS = 2;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   private final Agent agent;
   private final Executor mayBlock;
@@ -46,6 +46,6 @@ public final class LocalChanges {
 
   /// Completes when the changes so far are in the catalog, or after two seconds.
   CompletableFuture<Void> synced() {
-    return agent.synced().completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+    return agent.router().timers().completeOnTimeout(agent.synced(), null, MAX_WAIT);
   }
 }

@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.format.filter.Filter;
 
@@ -15,9 +16,9 @@ import org.consulkv.server.format.filter.Filter;
 public final class LocalFilters {
   private final QueryEvaluator evaluator;
 
-  /// @param workers as from [QueryEvaluator#newWorkers]
-  public LocalFilters(Executor workers, Account waiting) {
-    evaluator = new QueryEvaluator(workers, waiting);
+  /// @param workers as for [QueryEvaluator]
+  public LocalFilters(Executor workers, Account waiting, Timers timers) {
+    evaluator = new QueryEvaluator(workers, waiting, timers);
   }
 
   /// Returns the values that match the filter; at once if its text is empty. Fails if too many

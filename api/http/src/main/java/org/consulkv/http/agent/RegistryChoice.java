@@ -1,9 +1,9 @@
 package org.consulkv.http.agent;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,7 +49,7 @@ public final class RegistryChoice {
           + " instance that was registered with ?agentless, add that parameter";
 
   /// Two such waits are shorter than the 2 s after which HAProxy's checks time out by default.
-  private static final long SERVER_WAIT_MILLIS = 800;
+  private static final Duration SERVER_WAIT = Duration.ofMillis(800);
 
   private final Cluster cluster;
   private final LocalState state;
@@ -150,9 +150,10 @@ public final class RegistryChoice {
 
   /// Whether the servers answer a read with these options at once. Updates [#inEffect].
   private CompletableFuture<Boolean> isAnswered(QueryOptions options) {
-    return isSupported(CallOptions.of("", options).withoutHolding())
-        .handle((_, failure) -> failure == null)
-        .completeOnTimeout(false, SERVER_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    CompletableFuture<Boolean> answered =
+        isSupported(CallOptions.of("", options).withoutHolding())
+            .handle((_, failure) -> failure == null);
+    return cluster.router().timers().completeOnTimeout(answered, false, SERVER_WAIT);
   }
 
   /// Runs a local registration if the caller may write the agentless instances that have its IDs.

@@ -29,6 +29,7 @@ import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RequestTrace.Phase;
+import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -83,11 +84,13 @@ public final class ForwardedRequestHandler {
       ReadYourWrites readYourWrites,
       SeenStates states,
       Account waiting,
+      Timers timers,
       AccessLog accessLog) {
     this.accessLog = accessLog;
     fairQueue =
         FairQueue.forWork(
-            MAX_QUEUED, QueueLimits.of(waiting, MAX_WAIT, Overload.of("forwarded requests")));
+            MAX_QUEUED,
+            new QueueLimits(waiting, MAX_WAIT, timers, Overload.of("forwarded requests")));
     this.api = api;
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
     this.loops = loops;

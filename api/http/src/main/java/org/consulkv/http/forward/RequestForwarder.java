@@ -20,6 +20,8 @@ import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
+import org.consulkv.ports.Timers;
+import org.consulkv.routing.router.OpenCalls;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Relay;
 import org.consulkv.routing.router.RetryableWrite;
@@ -58,9 +60,7 @@ public final class RequestForwarder implements Forwarder {
   private static final int MAX_WAITING = 4096;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private final FairQueue largeBodies =
-      FairQueue.forHolding(
-          BODY_SLOTS, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("large requests")));
+  private final FairQueue largeBodies;
   private final Agent agent;
   private final WaitTimes waits;
   private final ReadYourWrites readYourWrites;
@@ -69,7 +69,7 @@ public final class RequestForwarder implements Forwarder {
   private final RetryableWrites retryable;
 
   /// The answers to blocking queries that wait on any server of a datacenter, with its name.
-  private final Map<CompletableFuture<?>, String> waiting = new ConcurrentHashMap<>();
+  private final OpenCalls<String> waiting = new OpenCalls<>();
 
   /// When this agent has last noticed that the history of a datacenter was replaced, by its name.
   private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
@@ -78,7 +78,12 @@ public final class RequestForwarder implements Forwarder {
   public RequestForwarder(Agent agent, WaitTimes waits, Executor mayBlock) {
     this.agent = agent;
     this.waits = waits;
-    readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
+    Timers timers = agent.router().timers();
+    largeBodies =
+        FairQueue.forHolding(
+            BODY_SLOTS,
+            QueueLimits.of(MAX_WAITING, MAX_WAIT, timers, Overload.of("large requests")));
+    readYourWrites = new ReadYourWrites(agent.server(), timers);
     states = agent.cluster().seenStates();
     retryable = agent.cluster().retryableWrites();
     streams = new StreamingForwarder(agent.router(), readYourWrites, states, mayBlock);
@@ -90,7 +95,7 @@ public final class RequestForwarder implements Forwarder {
   private void timelineChanged(String datacenter, Timelines.Change change) {
     if (change != Timelines.Change.NEW_SERVER) {
       String name = datacenter.isEmpty() ? agent.config().node().datacenter() : datacenter;
-      replacedNanos.put(name, System.nanoTime());
+      replacedNanos.put(name, agent.clock().nanos());
       waiting.forEach((answer, target) -> {
         if (target.equals(name)) {
           answer.completeExceptionally(new TimelineChanged());
@@ -214,11 +219,9 @@ public final class RequestForwarder implements Forwarder {
 
     /// Ends a wait with [TimelineChanged], also if that has happened before the request was
     /// forwarded, as while it waited on a view.
-    @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
     private <T> CompletableFuture<T> tracked(Destination to, CompletableFuture<T> answer) {
       if (!request.isWrite() && blocks() && to instanceof Destination.Datacenter(String name)) {
-        waiting.put(answer, name);
-        AsyncErrors.whenDone(answer, (_, _) -> waiting.remove(answer));
+        waiting.add(answer, name);
         Long replaced = replacedNanos.get(name);
         if (replaced != null && replaced - request.startNanos() > 0 && !isRepeatedWithoutWait) {
           answer.completeExceptionally(new TimelineChanged());
@@ -266,7 +269,7 @@ public final class RequestForwarder implements Forwarder {
 
     /// Encodes a blocking query for a further attempt. Its server adds up to a sixteenth again.
     private Bytes withRestOf(Duration longest, ForwardedRequest query) {
-      long leftNanos = longest.toNanos() / 17 * 16 - (System.nanoTime() - request.startNanos());
+      long leftNanos = longest.toNanos() / 17 * 16 - (agent.clock().nanos() - request.startNanos());
       return ApiCalls.API.encodeRequest(query.waiting(Duration.ofNanos(leftNanos)));
     }
 

@@ -53,10 +53,9 @@ final class StreamingForwarder {
   private final ReadYourWrites readYourWrites;
   private final SeenStates states;
   private final Executor mayBlock;
-  private final QueueLimits queue =
-      QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("uploads and long responses"));
-  private final FairQueue responses = FairQueue.forHolding(MAX_RESPONSES, queue);
-  private final FairQueue unverifiedUploads = FairQueue.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
+  private final QueueLimits queue;
+  private final FairQueue responses;
+  private final FairQueue unverifiedUploads;
   private final Map<String, FairQueue> uploadsByRoute = new ConcurrentHashMap<>();
 
   StreamingForwarder(
@@ -65,6 +64,11 @@ final class StreamingForwarder {
     this.readYourWrites = readYourWrites;
     this.router = router;
     this.mayBlock = mayBlock;
+    queue =
+        QueueLimits.of(
+            MAX_WAITING, MAX_WAIT, router.timers(), Overload.of("uploads and long responses"));
+    responses = FairQueue.forHolding(MAX_RESPONSES, queue);
+    unverifiedUploads = FairQueue.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
   }
 
   void send(ApiRequest request, Destination place, ForwardedRequest forwarded) {

@@ -237,7 +237,7 @@ final class ClientExchange implements Exchange {
     trace.waitUntilEnd();
     ChunkedResponse chunked = chunkedResponse();
     beginStream(reply, chunked);
-    return new PacedResponse(connection.channel(), chunked, chunks());
+    return new PacedChunks(connection.channel(), chunked, chunks());
   }
 
   private ChunkedResponse chunkedResponse() {

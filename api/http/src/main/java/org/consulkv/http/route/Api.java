@@ -2,9 +2,11 @@ package org.consulkv.http.route;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.concurrent.Executor;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
+import org.consulkv.ports.Clock;
 import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -21,6 +23,8 @@ public final class Api {
   private final Authenticator access;
   private final BodyDecoder bodies;
 
+  private final Clock clock;
+  private final Executor mayBlock;
   private final boolean isServer;
   private final byte[] commonHeaders;
 
@@ -30,7 +34,11 @@ public final class Api {
       Forwarder forwarder,
       Authenticator access,
       BodyDecoder bodies,
+      Clock clock,
+      Executor mayBlock,
       boolean isServer) {
+    this.clock = clock;
+    this.mayBlock = mayBlock;
     this.config = config;
     this.gateway = gateway;
     this.forwarder = forwarder;
@@ -60,6 +68,15 @@ public final class Api {
 
   BodyDecoder bodies() {
     return bodies;
+  }
+
+  public Clock clock() {
+    return clock;
+  }
+
+  /// Runs each task on a thread of its own.
+  public Executor mayBlock() {
+    return mayBlock;
   }
 
   public boolean isServer() {

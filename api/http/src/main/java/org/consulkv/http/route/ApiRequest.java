@@ -120,7 +120,7 @@ public final class ApiRequest implements Admission {
   /// Starts the request, whose response goes to this exchange.
   public void begin(Exchange its) {
     exchange = its;
-    startNanos = System.nanoTime();
+    startNanos = api.clock().nanos();
   }
 
   /// Parses the parameters once, and returns the error if they are malformed.
@@ -466,7 +466,7 @@ public final class ApiRequest implements Admission {
     return origin != null ? origin.client() : exchange().address().name();
   }
 
-  /// `System.nanoTime()` when the request arrived.
+  /// The time of [Api#clock] at which the request arrived.
   public long startNanos() {
     return startNanos;
   }
@@ -606,7 +606,7 @@ public final class ApiRequest implements Admission {
     }
     exchange().send(reply.reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
-      method.recorder().record(System.nanoTime() - startNanos, reply.status());
+      method.recorder().record(api.clock().nanos() - startNanos, reply.status());
     }
   }
 

@@ -9,6 +9,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.limits.queuing.WorkerThreads;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
@@ -29,12 +30,12 @@ public final class BodyDecoder {
 
   /// @param workers with [WorkerThreads#FOR_REQUESTS] threads
   /// @param waiting counts the bodies that wait
-  public BodyDecoder(Executor workers, Account waiting) {
+  public BodyDecoder(Executor workers, Account waiting, Timers timers) {
     this.workers = workers;
     fairQueue =
         FairQueue.forWork(
             WorkerThreads.FOR_REQUESTS,
-            QueueLimits.of(waiting, MAX_WAIT, Overload.of("large requests")));
+            new QueueLimits(waiting, MAX_WAIT, timers, Overload.of("large requests")));
   }
 
   <T> void decode(ApiRequest request, String errorPrefix, BodyReader<T> reader, Consumer<T> then) {

@@ -137,7 +137,7 @@ public abstract sealed class EventStream implements PendingResponse
     if (!ended) {
       poll = new PollExchange(this, request.exchange());
       polledPosition = position;
-      earliestRepeatNanos = System.nanoTime() + (blocks ? RETRY_PAUSE.toNanos() : 0);
+      earliestRepeatNanos = request.api().clock().nanos() + (blocks ? RETRY_PAUSE.toNanos() : 0);
       String path = request.target().split("\\?", 2)[0];
       request.readFor(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
     }
@@ -147,7 +147,7 @@ public abstract sealed class EventStream implements PendingResponse
   final void proceed() {
     long pauseNanos =
         position.equals(polledPosition) || pausesAfterChanges()
-            ? earliestRepeatNanos - System.nanoTime()
+            ? earliestRepeatNanos - request.api().clock().nanos()
             : 0;
     output().whenWritable(() -> pollAfter(pauseNanos, true));
   }
@@ -185,7 +185,7 @@ public abstract sealed class EventStream implements PendingResponse
   }
 
   private boolean mayRetry() {
-    long now = System.nanoTime();
+    long now = request.api().clock().nanos();
     long since = failingSinceNanos.orElse(now);
     failingSinceNanos = OptionalLong.of(since);
     return now - since < RETRY_TIMEOUT.toNanos();
@@ -222,24 +222,27 @@ public abstract sealed class EventStream implements PendingResponse
     PacedResponse client = output();
     OutputStream out = client.blockingOutput();
     transferring = true;
-    Thread.startVirtualThread(() -> {
-      Runnable next = client::abort;
-      try {
-        reply.sendBody(out, events);
-        next = then;
-      } catch (IOException e) {
-        LOG.atDebug()
-            .addKeyValue("address", request.clientIp())
-            .setCause(e)
-            .log("stream was not sent completely");
-      } catch (RuntimeException | OutOfMemoryError e) {
-        LOG.atError()
-            .addKeyValue("address", request.clientIp())
-            .setCause(e)
-            .log("failed to write stream");
-      }
-      afterTransfer(next);
-    });
+    request
+        .api()
+        .mayBlock()
+        .execute(() -> {
+          Runnable next = client::abort;
+          try {
+            reply.sendBody(out, events);
+            next = then;
+          } catch (IOException e) {
+            LOG.atDebug()
+                .addKeyValue("address", request.clientIp())
+                .setCause(e)
+                .log("stream was not sent completely");
+          } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.atError()
+                .addKeyValue("address", request.clientIp())
+                .setCause(e)
+                .log("failed to write stream");
+          }
+          afterTransfer(next);
+        });
   }
 
   private void afterTransfer(Runnable next) {

@@ -10,7 +10,6 @@ import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
@@ -66,8 +65,8 @@ public final class LeaderPresences {
       Set.of(ErrorKind.NO_LEADER, ErrorKind.UNKNOWN_OUTCOME, ErrorKind.OVERLOADED);
 
   private final Presences presences = new Presences();
-  private final RandomSource random = new SystemRandomSource();
-  private final Backoff backoff = Backoff.slow(random);
+  private final RandomSource random;
+  private final Backoff backoff;
   private final Cluster cluster;
 
   /// The operations for one check. Equal objects stand for the same check, and their text is
@@ -92,6 +91,8 @@ public final class LeaderPresences {
 
   public LeaderPresences(Cluster cluster) {
     this.cluster = cluster;
+    random = cluster.router().randomSource();
+    backoff = Backoff.slow(random);
   }
 
   /// As [Presences#open].

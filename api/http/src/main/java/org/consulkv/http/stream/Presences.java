@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +61,7 @@ public final class Presences {
   /// The requests for one check.
   private static final class Subject {
     /// Those whose last step has not finished. Guarded by the lock.
-    private final Set<Presence> requests = new HashSet<>();
+    private final Set<Presence> requests = new LinkedHashSet<>();
 
     /// Completes with the latest step, and never fails. Guarded by the lock.
     private CompletableFuture<?> lastStep = DONE;

@@ -9,6 +9,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.filter.Selectors;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 class LocalFiltersTest {
@@ -16,7 +17,8 @@ class LocalFiltersTest {
       Selectors.<String>builder().text("Name", text -> text).build();
 
   private final List<Runnable> tasks = new ArrayList<>();
-  private final LocalFilters filters = new LocalFilters(tasks::add, new Account(1 << 20));
+  private final LocalFilters filters =
+      new LocalFilters(tasks::add, new Account(1 << 20), new VirtualTime());
 
   @Test
   void evaluatesAFilterOnAnotherThread() {

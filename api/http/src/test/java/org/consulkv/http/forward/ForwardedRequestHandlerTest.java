@@ -44,6 +44,7 @@ class ForwardedRequestHandlerTest {
             new ReadYourWrites(Optional.empty(), new VirtualTime()),
             new SeenStates("dc1", Optional.empty()),
             new Account(8 << 20),
+            new VirtualTime(),
             new AccessLog(RequestLog.NO_WARNINGS))
         .addTo(methods, 1 << 20);
   }

@@ -3,6 +3,7 @@ package org.consulkv.base.file;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -28,6 +29,8 @@ public final class FileThreads {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("file-", 0).factory());
 
+  private static final ScopedValue<Executor> EXECUTOR = ScopedValue.newInstance();
+
   private FileThreads() {}
 
   /// An operation on files. It must not need a lock that its caller holds.
@@ -41,6 +44,11 @@ public final class FileThreads {
   public static void keepOneThread() {
     THREADS.setCorePoolSize(1);
     THREADS.prestartCoreThread();
+  }
+
+  /// Runs a task whose operations use this executor instead of the shared threads.
+  public static void using(Executor executor, Runnable task) {
+    ScopedValue.where(EXECUTOR, executor).run(task);
   }
 
   /// Returns when the operation has ended. An interrupt of a virtual thread does not cancel it.
@@ -67,7 +75,7 @@ public final class FileThreads {
   private static CompletableFuture<Void> start(Operation operation) {
     while (true) {
       try {
-        return CompletableFuture.runAsync(() -> runWrapped(operation), THREADS);
+        return CompletableFuture.runAsync(() -> runWrapped(operation), EXECUTOR.orElse(THREADS));
       } catch (OutOfMemoryError e) {
         if (!ThreadLimit.isCauseOf(e)) {
           throw e;

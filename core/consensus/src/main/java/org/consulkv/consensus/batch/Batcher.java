@@ -3,7 +3,7 @@ package org.consulkv.consensus.batch;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -55,7 +55,7 @@ public final class Batcher<R> {
   private final Consumer<Batch<R>> appender;
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<Batch.Proposal<R>> queue = new ArrayDeque<>();
-  private final Set<Batch<R>> inFlight = new HashSet<>();
+  private final Set<Batch<R>> inFlight = new LinkedHashSet<>();
   private long queuedBytes;
   private int lastCompletedSize;
 

@@ -63,6 +63,7 @@ final class GossipLoop {
   private final JoinCheck joinCheck;
   private final PoolConfig.MemberAdmission admission;
   private final Duration pingTimeout;
+  private final Duration streamTimeout;
   private final Clock clock;
   private final MessageCodec codec;
   private final PoolListener listener;
@@ -77,8 +78,7 @@ final class GossipLoop {
   /// notice its absence, and their gossip does not reach the new pool.
   private final Set<Address> abandoned = new HashSet<>();
 
-  private @Nullable UdpPackets packets;
-  private @Nullable StreamExchanges exchanges;
+  private @Nullable GossipTransport transport;
   private @Nullable ScheduledFuture<?> wake;
   private long wakeAtNanos = Long.MAX_VALUE;
   private Bytes ackPayload = Bytes.EMPTY;
@@ -104,6 +104,7 @@ final class GossipLoop {
     admission = config.admission();
     joinCheck = new JoinCheck(serf, config.admission(), this::answers);
     pingTimeout = Durations.multiply(config.serf().swim().probeTimeout(), 2);
+    streamTimeout = config.streamTimeout();
     this.clock = clock;
     this.codec = codec;
     this.listener = listener;
@@ -111,10 +112,13 @@ final class GossipLoop {
     this.snapshot = snapshot;
   }
 
-  /// Sets the sockets. Must be called before the first step.
-  void connect(UdpPackets newPackets, StreamExchanges newExchanges) {
-    packets = newPackets;
-    exchanges = newExchanges;
+  /// Must be called before the first step.
+  void connect(GossipTransport bound) {
+    transport = bound;
+  }
+
+  private GossipTransport transport() {
+    return Objects.requireNonNull(transport, "not connected");
   }
 
   Serf serf() {
@@ -201,24 +205,18 @@ final class GossipLoop {
 
   private void perform(SerfEffect effect) {
     switch (effect) {
-      case SerfEffect.SendPacket(var to, var checksum, var messages) -> {
-        if (packets != null) {
-          packets.send(to, checksum, messages);
-        }
-      }
+      case SerfEffect.SendPacket(var to, var checksum, var messages) ->
+          transport().send(to, checksum, messages);
       case SerfEffect.GossipRound _ -> {} // Measured in `step`.
       case SerfEffect.MemberChanged _ -> {} // Applied in `publish`.
-      case SerfEffect.StreamPing(var to, var ping, var limit) -> {
-        if (exchanges != null) {
+      case SerfEffect.StreamPing(var to, var ping, var limit) ->
           AsyncErrors.whenDone(
-              exchanges.exchange(to, new Probe(ping), limit),
+              transport().exchange(to, new Probe(ping), limit),
               (answer, failure) -> {
                 if (failure == null) {
                   streamAcked(ping, answer);
                 }
               });
-        }
-      }
       case SerfEffect.ExchangeState(var with) -> exchangeInBackground(with);
       case SerfEffect.EventOccurred(var event) -> onPoolEvent(event);
       case SerfEffect.Acked(var handle, var from) -> query(handle).ifPresent(q -> q.acked(from));
@@ -292,7 +290,7 @@ final class GossipLoop {
 
   /// Pings a member over TCP.
   private CompletableFuture<Boolean> answers(Node node) {
-    if (exchanges == null || node.name().equals(name)) {
+    if (node.name().equals(name)) {
       return CompletableFuture.completedFuture(true);
     }
     return ping(node.name(), node.address()).handle((_, failure) -> failure == null);
@@ -300,7 +298,7 @@ final class GossipLoop {
 
   /// As [GossipPool#ping].
   CompletableFuture<Bytes> ping(String member, Address address) {
-    return Objects.requireNonNull(exchanges)
+    return transport()
         .exchange(address, new Probe(new SwimMessage.Ping(0, member, null, name)), pingTimeout)
         .thenCompose(answer ->
             answer instanceof ProbeAnswer(var ack)
@@ -320,14 +318,17 @@ final class GossipLoop {
       return CompletableFuture.completedFuture(false);
     }
     NodeRecord self = serf.findRecord(name).orElseThrow();
-    Objects.requireNonNull(packets)
+    transport()
         .send(
             member.address(),
             false,
             List.of(new SwimMessage.Alive(self.incarnation(), self.node())));
     // The timeout is that of a join: a short one would add joins just when the member is busy.
-    return Objects.requireNonNull(exchanges)
-        .exchange(member.address(), new Probe(new SwimMessage.Ping(0, member.name(), null, name)))
+    return transport()
+        .exchange(
+            member.address(),
+            new Probe(new SwimMessage.Ping(0, member.name(), null, name)),
+            streamTimeout)
         .handle((answer, _) -> answer instanceof ProbeAnswer);
   }
 
@@ -365,13 +366,11 @@ final class GossipLoop {
   /// @param join whether this member asks to join the other's pool
   /// @param ignoreOld whether to ignore events and queries from before the exchange
   CompletableFuture<Void> exchangeState(Address with, boolean join, boolean ignoreOld) {
-    if (exchanges == null) {
-      return CompletableFuture.failedFuture(new IllegalStateException("not started"));
-    }
+
     metrics.count(SwimMetrics.CounterName.TCP_CONNECT, 1);
     long startNanos = clock.nanos();
-    return exchanges
-        .exchange(with, state(join))
+    return transport()
+        .exchange(with, state(join), streamTimeout)
         .thenCompose(answer -> {
           metrics.duration(SwimMetrics.TimerName.PUSH_PULL, clock.nanos() - startNanos);
           return switch (answer) {

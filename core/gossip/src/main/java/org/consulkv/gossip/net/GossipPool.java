@@ -34,7 +34,9 @@ import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.Swim;
+import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
+import org.consulkv.gossip.wire.StreamMessage;
 import org.consulkv.gossip.wire.SwimCodec;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
@@ -53,7 +55,7 @@ public final class GossipPool implements AutoCloseable {
   private final PoolConfig config;
   private final Runnable releaseLoop;
   private final EventLoop eventLoop;
-  private final GossipSockets sockets;
+  private final GossipTransport transport;
   private final GossipLoop loop;
   private final Address address;
   private final @Nullable SnapshotFile snapshot;
@@ -64,14 +66,14 @@ public final class GossipPool implements AutoCloseable {
       PoolConfig config,
       EventLoop eventLoop,
       Runnable releaseLoop,
-      GossipSockets sockets,
+      GossipTransport transport,
       GossipLoop loop,
       Address address,
       @Nullable SnapshotFile snapshot) {
     this.config = config;
     this.eventLoop = eventLoop;
     this.releaseLoop = releaseLoop;
-    this.sockets = sockets;
+    this.transport = transport;
     this.loop = loop;
     this.address = address;
     this.snapshot = snapshot;
@@ -119,16 +121,37 @@ public final class GossipPool implements AutoCloseable {
       EventLoop eventLoop,
       Runnable releaseLoop)
       throws IOException {
+    return start(
+        config,
+        keyring,
+        clock,
+        randomSource,
+        listener,
+        eventLoop,
+        releaseLoop,
+        (codec, receiver) -> GossipSockets.bind(eventLoop, config, codec, receiver));
+  }
+
+  /// Starts on any event loop, with another transport than UDP and TCP.
+  public static GossipPool start(
+      PoolConfig config,
+      Keyring keyring,
+      Clock clock,
+      RandomSource randomSource,
+      PoolListener listener,
+      EventLoop eventLoop,
+      Runnable releaseLoop,
+      GossipTransport.Factory transports)
+      throws IOException {
     SwimMetrics metrics = listener.metrics();
     @Nullable SnapshotFile snapshot =
         config.snapshot() == null ? null : SnapshotFile.open(config.snapshot());
     try {
       MessageCodec codec =
           new MessageCodec(keyring, config.encryption(), config.compress(), metrics);
-      var receiver = new GossipSockets.Receiver();
-      GossipSockets sockets = GossipSockets.bind(eventLoop, config, codec, receiver);
-      int port = sockets.exchanges().address().getPort();
-      Address address = advertised(config, port);
+      var receiver = new LateReceiver();
+      GossipTransport transport = transports.bind(codec, receiver);
+      Address address = advertised(config, transport.port());
       Node self =
           new Node(config.name(), address, TagCodec.encode(config.tags()), config.versions());
       var dependencies =
@@ -142,9 +165,9 @@ public final class GossipPool implements AutoCloseable {
               metrics);
       Serf serf = new Serf(config.serf(), self, keyring, dependencies, randomSource);
       GossipLoop loop = new GossipLoop(eventLoop, serf, config, clock, codec, listener, snapshot);
-      loop.connect(sockets.packets(), sockets.exchanges());
+      loop.connect(transport);
       GossipPool pool =
-          new GossipPool(config, eventLoop, releaseLoop, sockets, loop, address, snapshot);
+          new GossipPool(config, eventLoop, releaseLoop, transport, loop, address, snapshot);
       pool.onLoop(() -> pool.begin(receiver, randomSource)).join();
       return pool;
     } catch (IOException | RuntimeException | Error e) {
@@ -152,6 +175,24 @@ public final class GossipPool implements AutoCloseable {
         snapshot.close();
       }
       throw e;
+    }
+  }
+
+  /// Passes received messages to the loop. The loop is created after the transport, because it
+  /// needs its port; messages that arrive earlier are dropped.
+  private static final class LateReceiver implements GossipTransport.Receiver {
+    private @Nullable GossipLoop loop;
+
+    @Override
+    public void received(Address from, List<SwimMessage> packet) {
+      if (loop != null) {
+        loop.receive(from, packet);
+      }
+    }
+
+    @Override
+    public Optional<Bytes> answer(Address from, StreamMessage message) {
+      return loop == null ? Optional.empty() : loop.answer(from, message);
     }
   }
 
@@ -167,11 +208,11 @@ public final class GossipPool implements AutoCloseable {
     return configured.port() == 0 ? new Address(configured.ip(), port) : configured;
   }
 
-  private boolean begin(GossipSockets.Receiver receiver, RandomSource randomSource) {
+  private boolean begin(LateReceiver receiver, RandomSource randomSource) {
     SnapshotRecord previous = snapshot == null ? SnapshotRecord.EMPTY : snapshot.previous();
     loop.step(new SerfInput.Restored(previous.time(), previous.eventTime(), previous.queryTime()));
     loop.step(new SerfInput.Started());
-    receiver.connect(loop);
+    receiver.loop = loop;
     Map<String, Address> known = new LinkedHashMap<>();
     if (!previous.left() || config.rejoinAfterLeave()) {
       known.putAll(previous.alive());
@@ -369,7 +410,7 @@ public final class GossipPool implements AutoCloseable {
     onLoop(
             () -> {
               loop.stop();
-              sockets.close();
+              transport.close();
               return true;
             })
         .exceptionally(_ -> false)

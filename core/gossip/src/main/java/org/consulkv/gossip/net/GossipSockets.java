@@ -3,16 +3,16 @@ package org.consulkv.gossip.net;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import org.consulkv.base.binary.Bytes;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.wire.StreamMessage;
 import org.jspecify.annotations.Nullable;
 
 /// The sockets of a member: UDP and TCP on the same port.
-record GossipSockets(UdpPackets packets, StreamExchanges exchanges) {
+record GossipSockets(UdpPackets packets, StreamExchanges exchanges) implements GossipTransport {
   /// With port 0, a port that is free for TCP may be in use for UDP; then another one is tried.
   private static final int BIND_ATTEMPTS = 20;
 
@@ -38,27 +38,24 @@ record GossipSockets(UdpPackets packets, StreamExchanges exchanges) {
     throw failure == null ? new IOException("not tried") : failure;
   }
 
-  /// Passes received messages to the loop. The loop is created after the sockets, because it needs
-  /// their port; messages that arrive earlier are dropped.
-  static final class Receiver {
-    private @Nullable GossipLoop loop;
-
-    void connect(GossipLoop newLoop) {
-      loop = newLoop;
-    }
-
-    private void received(Address from, List<SwimMessage> messages) {
-      if (loop != null) {
-        loop.receive(from, messages);
-      }
-    }
-
-    private Optional<Bytes> answer(Address from, StreamMessage message) {
-      return loop == null ? Optional.empty() : loop.answer(from, message);
-    }
+  @Override
+  public int port() {
+    return exchanges.address().getPort();
   }
 
-  void close() {
+  @Override
+  public void send(Address to, boolean checksum, List<SwimMessage> messages) {
+    packets.send(to, checksum, messages);
+  }
+
+  @Override
+  public CompletableFuture<StreamMessage> exchange(
+      Address with, StreamMessage message, Duration timeout) {
+    return exchanges.exchange(with, message, timeout);
+  }
+
+  @Override
+  public void close() {
     packets.close();
     exchanges.close();
   }

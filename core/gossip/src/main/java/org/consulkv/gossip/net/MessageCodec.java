@@ -16,7 +16,7 @@ import org.consulkv.gossip.wire.StreamMessage;
 /// Encodes and decodes messages, encrypted if there are keys.
 ///
 /// Threading: confined to the gossip loop.
-final class MessageCodec {
+public final class MessageCodec {
   private final SecureRandom random = new SecureRandom();
   private final EncryptionMode encryption;
   private final boolean compress;
@@ -81,7 +81,8 @@ final class MessageCodec {
     StreamCodec.requireEncryption(firstBytes, keyring.keys(), encryption.verifyIncoming());
   }
 
-  StreamMessage decodeStream(Bytes bytes, int limit) throws MalformedException {
+  /// @param limit the maximum length after decompression
+  public StreamMessage decodeStream(Bytes bytes, int limit) throws MalformedException {
     StreamMessage message =
         StreamCodec.decode(bytes, keyring.keys(), encryption.verifyIncoming(), limit);
     if (message instanceof StreamMessage.State) {

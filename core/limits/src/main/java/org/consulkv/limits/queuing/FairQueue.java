@@ -85,6 +85,9 @@ public final class FairQueue {
   ///
   /// @param memory counts the waiting work, and refuses the callers with the most first
   public record QueueLimits(Account memory, Duration maxWait, Timers timers, Refusal refusal) {
+    /// Needs no thread of its own, and is never closed.
+    public static final Timers REAL_TIME = QueueLimits::after;
+
     /// For slots that are only used through [FairQueue#executor].
     public static final QueueLimits NONE =
         of(0, Duration.ZERO, _ -> new IllegalStateException("these slots have no queue"));
@@ -94,9 +97,14 @@ public final class FairQueue {
       return of(new Account((long) length * WAITER_BYTES), maxWait, refusal);
     }
 
+    /// Limits a queue by its approximate length.
+    public static QueueLimits of(int length, Duration maxWait, Timers timers, Refusal refusal) {
+      return new QueueLimits(new Account((long) length * WAITER_BYTES), maxWait, timers, refusal);
+    }
+
     /// Measures the wait in real time.
     public static QueueLimits of(Account memory, Duration maxWait, Refusal refusal) {
-      return new QueueLimits(memory, maxWait, QueueLimits::after, refusal);
+      return new QueueLimits(memory, maxWait, REAL_TIME, refusal);
     }
 
     private static Timers.Scheduled after(Duration delay, Runnable task) {

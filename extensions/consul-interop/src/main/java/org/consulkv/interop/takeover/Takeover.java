@@ -97,7 +97,7 @@ public record Takeover(
         request ->
             server
                 .gateway()
-                .authenticate(CallWorkers.envelope(request.token()))
+                .authenticate(CallWorkers.PROCESS.envelope(request.token()))
                 .thenApply(caller -> {
                   caller.require(permission);
                   return action.get();

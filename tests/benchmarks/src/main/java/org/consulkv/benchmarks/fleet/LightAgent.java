@@ -17,11 +17,13 @@ import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.runtime.RunningAgent;
+import org.consulkv.runtime.server.AgentDrivers;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.view.CurrentView;
@@ -79,9 +81,12 @@ final class LightAgent implements AutoCloseable {
             new SystemClock(),
             timers,
             random,
+            ProcessResources.system(),
             _ -> true,
             CompletableFuture.completedStage(null));
-    agent = RunningAgent.startEmbedded(load(), dependencies, List.of(), network);
+    agent =
+        RunningAgent.startEmbedded(
+            load(), dependencies, List.of(), AgentDrivers.SYSTEM.withNetwork(network));
     views = agent.views();
     var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());
     key = new Watch<>(reads, new KvReads.Get(Key.of(Fleet.KEY)), timers, failures);

@@ -24,8 +24,8 @@ import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.membership.pool.AgentNetwork;
-import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
@@ -57,11 +57,7 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
 
   @Override
   public GossipPool pool(
-      PoolConfig config,
-      Keyring keyring,
-      Clock clock,
-      RandomSource randomSource,
-      PoolListener listener)
+      PoolConfig config, Keyring keyring, RandomSource randomSource, PoolListener listener)
       throws IOException {
     PoolListener observer =
         event -> {
@@ -74,7 +70,7 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
         GossipPool.start(
             uncompressed(config),
             keyring,
-            clock,
+            new SystemClock(),
             randomSource,
             observer,
             gossip.next(),

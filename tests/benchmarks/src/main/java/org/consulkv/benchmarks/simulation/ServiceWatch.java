@@ -85,7 +85,10 @@ final class ServiceWatch {
     var read =
         server
             .gateway()
-            .read(CallWorkers.envelope(""), READ, QueryOptions.STALE.blocking(index, MAX_WAIT));
+            .read(
+                CallWorkers.PROCESS.envelope(""),
+                READ,
+                QueryOptions.STALE.blocking(index, MAX_WAIT));
     return AsyncErrors.cancelling(
         read,
         read.thenApply(found -> {

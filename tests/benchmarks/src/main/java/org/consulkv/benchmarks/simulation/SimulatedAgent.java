@@ -34,6 +34,7 @@ import org.consulkv.registry.sync.CatalogEntryWatch;
 import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.registry.sync.SyncIntervals;
 import org.consulkv.routing.acl.AgentTokens;
+import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FencedWriter;
 import org.consulkv.routing.router.Router;
@@ -137,7 +138,13 @@ final class SimulatedAgent {
 
   /// All steps of the operations run on the simulation's thread.
   static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
-    var cluster = new Cluster(router, server, methods, _ -> Runnable::run, RequestLog.NO_WARNINGS);
+    var cluster =
+        new Cluster(
+            router,
+            server,
+            methods,
+            new CallWorkers(Runnable::run, router.timers()),
+            RequestLog.NO_WARNINGS);
     cluster.add(NodeCatalog.OPERATIONS);
     cluster.add(NodeKeyChecks.operations((_, _, _) -> {}));
     return cluster;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.ports.SystemHeap;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -75,7 +75,7 @@ final class SimulatedServers implements RpcClient {
             network.time,
             cpu.measured(network.time),
             network.random,
-            new SystemHeap(),
+            ProcessResources.system(),
             ServerConfig.of(self.name(), self.id(), Machine.DATACENTER, self.ip()),
             ClusterContext.of(members));
     Router router = SimulatedAgent.router(network, self, this, _ -> false, ALWAYS);

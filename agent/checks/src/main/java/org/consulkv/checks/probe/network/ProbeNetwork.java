@@ -62,7 +62,7 @@ public final class ProbeNetwork implements AutoCloseable {
   private final ProxySettings proxies;
 
   /// @param environment selects the proxies and the authorities of the machine
-  /// @param remoteOnly see `CheckRunners.forRemoteTargets`
+  /// @param remoteOnly see `CheckRunners.Probers`
   public ProbeNetwork(
       Supplier<CheckTls> sharedTls, Map<String, String> environment, boolean remoteOnly) {
     hostResolver = new HostResolver(InetAddress::getAllByName, remoteOnly);

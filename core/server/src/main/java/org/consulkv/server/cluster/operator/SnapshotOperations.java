@@ -20,13 +20,14 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.limits.queuing.FairQueue;
-import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine.SnapshotImage;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.Overload;
@@ -55,13 +56,11 @@ import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
-/// Threading: thread-safe. The methods block, so the operations call them on [#THREADS].
+/// Threading: thread-safe. The methods block, so the operations call them on [#threads].
 public final class SnapshotOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
 
-  /// Saving and restoring compute for seconds, and a virtual thread would keep its carrier from
-  /// other requests.
-  public static final Executor THREADS = WorkerThreads.of("snapshot-archive", 8);
+  private static final int THREADS = 8;
 
   private static final int IN_FLIGHT = 16;
 
@@ -71,10 +70,8 @@ public final class SnapshotOperations {
   private static final int MAX_WAITING_SAVES = 256;
   private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-  private final FairQueue saves =
-      FairQueue.forWork(
-          MAX_SAVES,
-          FairQueue.QueueLimits.of(MAX_WAITING_SAVES, MAX_WAIT, Overload.of("snapshots")));
+  private final Executor threads;
+  private final FairQueue saves;
 
   private final String datacenter;
   private final ReplicatedLog<Outcome> log;
@@ -96,7 +93,15 @@ public final class SnapshotOperations {
       CommandProposer writes,
       Clock clock,
       RandomSource randomSource,
+      Timers timers,
+      ProcessResources.Pools pools,
       ServerObserver observer) {
+    threads = pools.of("snapshot-archive", THREADS);
+    saves =
+        FairQueue.forWork(
+            MAX_SAVES,
+            FairQueue.QueueLimits.of(
+                MAX_WAITING_SAVES, MAX_WAIT, timers, Overload.of("snapshots")));
     this.datacenter = datacenter;
     this.log = log;
     this.store = store;
@@ -104,6 +109,12 @@ public final class SnapshotOperations {
     this.observer = observer;
     this.clock = clock;
     this.randomSource = randomSource;
+  }
+
+  /// Saving and restoring compute for seconds, and a virtual thread would keep its carrier from
+  /// other requests.
+  public Executor threads() {
+    return threads;
   }
 
   /// Returns the current state as an archive. Call it after a read barrier, unless a stale snapshot
@@ -140,15 +151,16 @@ public final class SnapshotOperations {
 
     @Override
     default CompletableFuture<R> run(Context context) {
+      SnapshotOperations snapshots = context.capability(SnapshotOperations.class);
       return CompletableFuture.supplyAsync(
           () -> {
             try {
-              return runBlocking(context.capability(SnapshotOperations.class), context);
+              return runBlocking(snapshots, context);
             } catch (IOException e) {
               throw new UncheckedIOException("failed to close an archive", e);
             }
           },
-          THREADS);
+          snapshots.threads);
     }
 
     R runBlocking(SnapshotOperations snapshots, Context context) throws IOException;

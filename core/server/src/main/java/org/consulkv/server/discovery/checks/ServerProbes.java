@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ public final class ServerProbes {
   private final CommandProposer writes;
   private final ReadBarrier reads;
   private final Supplier<Snapshot> state;
+  private final Executor mayBlock;
   private final PeriodicTask task;
   private @Nullable Prober prober;
   private @Nullable Runnable stopProbing;
@@ -55,7 +57,9 @@ public final class ServerProbes {
       CommandProposer writes,
       ReadBarrier reads,
       Supplier<Snapshot> state,
-      Timers timers) {
+      Timers timers,
+      Executor mayBlock) {
+    this.mayBlock = mayBlock;
     this.sources = List.copyOf(sources);
     this.limitBytes = limitBytes;
     this.writes = writes;
@@ -114,7 +118,7 @@ public final class ServerProbes {
     synchronized (this) {
       current = null;
       if (stopProbing != null) {
-        Thread.startVirtualThread(AsyncErrors.reporting(stopProbing));
+        mayBlock.execute(AsyncErrors.reporting(stopProbing));
         stopProbing = null;
       }
     }
@@ -152,10 +156,9 @@ public final class ServerProbes {
     public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
       var ready = new CompletableFuture<Boolean>();
       CompletableFuture<AssignmentPage> page =
-          CompletableFuture.runAsync(
-                  () -> completeWhenChanged(ready, digest, from), Thread::startVirtualThread)
+          CompletableFuture.runAsync(() -> completeWhenChanged(ready, digest, from), mayBlock)
               .thenCompose(_ -> ready)
-              .thenApplyAsync(_ -> page(state.get(), digest, from), Thread::startVirtualThread);
+              .thenApplyAsync(_ -> page(state.get(), digest, from), mayBlock);
       return AsyncErrors.cancelling(ready, page);
     }
 
@@ -194,9 +197,7 @@ public final class ServerProbes {
     public CompletableFuture<Void> report(List<CheckResult> results) {
       // The barrier keeps the failures that a cut-off leader sees out of its log, from where a
       // later election could commit them.
-      return reads
-          .barrier(Consistency.CONSISTENT)
-          .thenComposeAsync(_ -> store(results), Thread::startVirtualThread);
+      return reads.barrier(Consistency.CONSISTENT).thenComposeAsync(_ -> store(results), mayBlock);
     }
 
     private CompletableFuture<Void> store(List<CheckResult> results) {

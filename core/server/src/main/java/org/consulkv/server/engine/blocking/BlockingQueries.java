@@ -1,10 +1,12 @@
 package org.consulkv.server.engine.blocking;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
@@ -51,6 +53,7 @@ public final class BlockingQueries {
 
   private final Account memory;
   private final Account parked;
+  private final AtomicLong groupNumbers = new AtomicLong();
   private final ConcurrentHashMap<BlockingQuery<?>, QueryGroup<?>> groups =
       new ConcurrentHashMap<>();
 
@@ -66,7 +69,7 @@ public final class BlockingQueries {
     this.snapshots = snapshots;
     this.fallback = fallback;
     parked = Account.ofSlots(limit);
-    evaluator = new QueryEvaluator(fallback, memory);
+    evaluator = new QueryEvaluator(fallback, memory, timers);
   }
 
   public QueryEvaluator evaluator() {
@@ -189,12 +192,12 @@ public final class BlockingQueries {
 
   /// Ends all waits, as if their time was up: the waiters receive the current result.
   public void expireAll() {
-    List.copyOf(groups.values()).forEach(QueryGroup::expireAll);
+    oldestFirst().forEach(QueryGroup::expireAll);
   }
 
   /// Fails the waits that pass a test.
   public void failIf(Predicate<Waiter<?>> test, RuntimeException failure) {
-    for (QueryGroup<?> group : List.copyOf(groups.values())) {
+    for (QueryGroup<?> group : oldestFirst()) {
       for (WaitingCall<?> member : group.members()) {
         if (test.test(member.waiter())) {
           member.fail(failure);
@@ -244,6 +247,15 @@ public final class BlockingQueries {
   }
 
   /// Registers the group for its query; false if there is another one.
+  long nextGroupNumber() {
+    return groupNumbers.incrementAndGet();
+  }
+
+  /// The order of the map differs between processes, because queries hash by identity.
+  private List<QueryGroup<?>> oldestFirst() {
+    return groups.values().stream().sorted(Comparator.comparingLong(QueryGroup::number)).toList();
+  }
+
   boolean opened(QueryGroup<?> group) {
     return groups.putIfAbsent(group.query(), group) == null;
   }

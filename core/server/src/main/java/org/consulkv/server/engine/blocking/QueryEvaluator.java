@@ -13,6 +13,7 @@ import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -63,13 +64,13 @@ public final class QueryEvaluator {
     default void prepare() {}
   }
 
-  /// @param workers as from [#newWorkers]
+  /// @param workers at least [WorkerThreads#FOR_REQUESTS] threads
   /// @param waiting counts the requests that wait for their first evaluation
-  public QueryEvaluator(Executor workers, Account waiting) {
+  public QueryEvaluator(Executor workers, Account waiting, Timers timers) {
     this.workers = workers;
     fairQueue =
         FairQueue.forWork(
-            WorkerThreads.FOR_REQUESTS, QueueLimits.of(waiting, MAX_WAIT, new Refusal()));
+            WorkerThreads.FOR_REQUESTS, new QueueLimits(waiting, MAX_WAIT, timers, new Refusal()));
   }
 
   /// A full queue has had status 503 since release 1.0.0, which therefore stays.
@@ -83,10 +84,6 @@ public final class QueryEvaluator {
     public RuntimeException whenFull(boolean heavy) {
       return of(false);
     }
-  }
-
-  public static Executor newWorkers() {
-    return WorkerThreads.of("query", WorkerThreads.FOR_REQUESTS);
   }
 
   /// A result, and the number of rows that were visited for it.

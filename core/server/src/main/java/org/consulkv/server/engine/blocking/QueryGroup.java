@@ -43,6 +43,8 @@ final class QueryGroup<R> {
   private final BlockingQuery<R> query;
 
   /// The caller that has asked first. Long evaluations run in its turns.
+  private final long number;
+
   private final CallerId owner;
 
   private @Nullable WaiterList<R> chains;
@@ -89,11 +91,17 @@ final class QueryGroup<R> {
       CallerId owner,
       long queryBytes,
       long restoreIndex) {
+    number = engine.nextGroupNumber();
     this.owner = owner;
     this.queryBytes = queryBytes;
     this.engine = engine;
     this.query = query;
     this.restoreIndex = restoreIndex;
+  }
+
+  /// Increases with each group of the engine.
+  long number() {
+    return number;
   }
 
   CallerId owner() {

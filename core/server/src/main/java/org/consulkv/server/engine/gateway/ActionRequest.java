@@ -45,7 +45,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
         leavesExecutor && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
                 .thenComposeAsync(
-                    it -> envelope.trace.call(() -> action.run(it)), Thread::startVirtualThread)
+                    it -> envelope.trace.call(() -> action.run(it)), context.mayBlock())
             : envelope.trace.call(() -> runNow(context, history));
     AsyncErrors.whenDone(outcome, (value, failure) -> finish(value, failure, history, startNanos));
   }

@@ -2,6 +2,7 @@ package org.consulkv.server.engine.operation;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
@@ -93,6 +94,11 @@ public final class Context {
   /// deleted a tree then finds the memory free.
   public <T> CompletableFuture<T> afterSettling(T result) {
     return CompletableFuture.supplyAsync(() -> result, engine.store::afterSettling);
+  }
+
+  /// Runs each task on a thread of its own, for work that blocks or takes long.
+  public Executor mayBlock() {
+    return engine.mayBlock();
   }
 
   /// The timeline of a state of this server.

@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.operation;
 
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -38,6 +39,7 @@ public final class Engine {
   final Capabilities capabilities;
   private final BlockingQueries blocking;
   private final Timers timers;
+  private final Executor mayBlock;
   private final WriteAttempts attempts;
 
   /// @param cluster returns the identity of the cluster
@@ -53,12 +55,14 @@ public final class Engine {
       RandomSource random,
       BlockingQueries blocking,
       Timers timers,
+      Executor mayBlock,
       TokenLimiter limiter,
       Capabilities capabilities) {
     this.capabilities = capabilities;
     this.limiter = limiter;
     this.blocking = blocking;
     this.timers = timers;
+    this.mayBlock = mayBlock;
     this.store = store;
     this.proposer = proposer;
     this.reads = reads;
@@ -118,5 +122,10 @@ public final class Engine {
 
   public Timers timers() {
     return timers;
+  }
+
+  /// Runs each task on a thread of its own.
+  public Executor mayBlock() {
+    return mayBlock;
   }
 }

@@ -50,7 +50,7 @@ public record KvSync(
 
   @Override
   public CompletableFuture<KvOutcome.Synced> run(Context context) {
-    return CompletableFuture.supplyAsync(() -> runBlocking(context), Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(() -> runBlocking(context), context.mayBlock());
   }
 
   private KvOutcome.Synced runBlocking(Context context) {

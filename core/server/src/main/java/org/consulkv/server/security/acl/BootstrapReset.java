@@ -33,14 +33,14 @@ public record BootstrapReset(Optional<Path> dataDir, String secret)
 
   @Override
   public CompletableFuture<TokenView> run(Context context) {
-    return CompletableFuture.supplyAsync(this::index, Thread::startVirtualThread)
+    return CompletableFuture.supplyAsync(this::index, context.mayBlock())
         .thenCompose(index -> new TokenWrites.Bootstrap(index, secret).run(context))
         .thenApplyAsync(
             token -> {
               clear();
               return token;
             },
-            Thread::startVirtualThread);
+            context.mayBlock());
   }
 
   @Override

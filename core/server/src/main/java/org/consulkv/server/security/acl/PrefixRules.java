@@ -56,7 +56,7 @@ public final class PrefixRules {
     public CompletableFuture<Map<String, Object>> run(Context context) {
       Authorizer caller = context.caller().authorizer();
       // The work grows with the number of rules.
-      return CompletableFuture.supplyAsync(() -> reply(caller, ttl), Thread::startVirtualThread);
+      return CompletableFuture.supplyAsync(() -> reply(caller, ttl), context.mayBlock());
     }
   }
 

@@ -101,6 +101,7 @@ class RemovalOperationsTest {
             new SeededRandomSource(1),
             server.blockingQueries(),
             node.time,
+            Thread::startVirtualThread,
             limiter,
             new Capabilities().provide(Removals.class, removals));
     var meter = new CallerMeter(RequestLimit.NONE, server.load(), limiter);

@@ -126,7 +126,7 @@ class QueryEvaluatorTest {
 
   @Test
   void refusesTheLongQueriesOfAFloodButEvaluatesThatOfAnotherCallerNext() {
-    var evaluator = new QueryEvaluator(otherThread, new Account(100_000));
+    var evaluator = new QueryEvaluator(otherThread, new Account(100_000), new VirtualTime());
     var order = new AtomicInteger();
     var flood =
         IntStream.range(0, 100)

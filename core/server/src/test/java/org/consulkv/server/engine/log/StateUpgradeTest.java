@@ -17,12 +17,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
-import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
@@ -435,7 +435,7 @@ class StateUpgradeTest {
             time,
             time,
             new SeededRandomSource(1),
-            new SystemHeap(),
+            ProcessResources.system(),
             ServerConfig.of("s1", "node", "dc1", "127.0.0.1"),
             new ClusterContext(
                 pool,

@@ -27,7 +27,8 @@ class ServerProbesTest {
             keys.node.server.writes(),
             keys.node.server.reads(),
             keys.node.store::snapshot,
-            new VirtualTime());
+            new VirtualTime(),
+            Thread::startVirtualThread);
     probes.runWith(term -> {
       terms.add(term);
       return () -> {};

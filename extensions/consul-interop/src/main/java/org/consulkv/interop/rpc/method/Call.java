@@ -89,7 +89,7 @@ final class Call extends CallRequest implements Admission {
           running, (_, _) -> log.finishCall(trace, method.name, sent.agent().address()));
     }
     if (isLong()) {
-      failWith(CallWorkers.start(address(), () -> attempt(this::begin)));
+      failWith(CallWorkers.PROCESS.start(address(), () -> attempt(this::begin)));
     } else {
 
       failWith(
@@ -242,7 +242,7 @@ final class Call extends CallRequest implements Admission {
   }
 
   private Executor workers() {
-    return CallWorkers.of(address());
+    return CallWorkers.PROCESS.of(address());
   }
 
   /// Runs a read with the options of the request, also as a blocking query.

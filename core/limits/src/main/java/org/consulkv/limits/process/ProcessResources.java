@@ -1,0 +1,41 @@
+package org.consulkv.limits.process;
+
+import java.util.concurrent.Executor;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.queuing.WorkerThreads;
+import org.consulkv.ports.Heap;
+import org.consulkv.ports.SystemHeap;
+
+/// The threads and the memory of an agent. Components get them through their constructors, like the
+/// clock and the timers, so that a test can decide the order of all tasks.
+///
+/// @param blocking runs each task on a thread of its own, which may wait for files or futures
+public record ProcessResources(Executor blocking, Pools pools, MemoryPlan memory, Heap heap) {
+  /// Creates the threads for long computations.
+  @FunctionalInterface
+  public interface Pools {
+    /// As [WorkerThreads#of].
+    Executor of(String name, int threads);
+  }
+
+  /// Virtual threads, [WorkerThreads] and the heap of this JVM.
+  public static ProcessResources system() {
+    return new ProcessResources(
+        Thread::startVirtualThread, WorkerThreads::of, MemoryPlan.PROCESS, new SystemHeap());
+  }
+
+  public ProcessResources withHeap(Heap other) {
+    return new ProcessResources(blocking, pools, memory, other);
+  }
+
+  /// Returns new threads for one kind of long work of requests.
+  public Executor requestWorkers(String name) {
+    return pools.of(name, WorkerThreads.FOR_REQUESTS);
+  }
+
+  /// As [MemoryPlan#openRequests].
+  public Account openRequests() {
+    return memory.openRequests();
+  }
+}
