@@ -12,6 +12,8 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <!-- Coroutines; lets those of killed processes be collected; the sizes of some queues follow the processors. -->
+    <test.jvm.options>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false -XX:ActiveProcessorCount=2</test.jvm.options>
   </properties>
 
   <dependencies>

@@ -18,6 +18,7 @@ import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.consensus.peer.RaftPeerFilter;
 import org.consulkv.consensus.read.ReadIndex;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.DurableLog;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -26,7 +27,6 @@ import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.LogStatus.Role;
-import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.Startup;
 import org.consulkv.ports.StateMachine;
@@ -36,7 +36,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 /// Ratis. Group commit and read barriers are those of `RatisLog`, because they need only ports.
 ///
 /// Threading: confined to the simulation's thread.
-public final class SimulatedLog<R> implements ReplicatedLog<R> {
+public final class SimulatedLog<R> implements DurableLog<R> {
   /// The commit index is saved this often.
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
@@ -122,12 +122,14 @@ public final class SimulatedLog<R> implements ReplicatedLog<R> {
   }
 
   /// Completes when the snapshot is loaded. Until then, the log behaves as one without a leader.
+  @Override
   public CompletableFuture<Void> opened() {
     return opened.copy();
   }
 
   /// Starts a cluster on a log without members, with this server as the only voter. Unlike
   /// `RatisLog`, it returns before this server leads.
+  @Override
   public void bootstrap(Peer self) {
     Invariant.check(
         opened.isDone() && host.disk.last.index < 0,

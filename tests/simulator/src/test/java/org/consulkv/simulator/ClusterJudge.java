@@ -1,0 +1,132 @@
+package org.consulkv.simulator;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.server.Server;
+import org.consulkv.simulator.cluster.AgentProcess;
+import org.consulkv.simulator.cluster.Node;
+import org.consulkv.simulator.cluster.SimulatedCluster;
+import org.consulkv.simulator.http.Reply;
+import org.consulkv.simulator.http.Request;
+import org.consulkv.simulator.workload.Caller;
+
+/// Judges the agents, whatever the workload is. The methods that return a text describe what a
+/// healthy cluster does not have, and return empty if there is nothing.
+///
+/// Threading: confined to the simulation's thread. The methods block a coroutine.
+final class ClusterJudge {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final int ALIVE = 1;
+
+  private final Caller operator;
+  private final SimulatedCluster cluster;
+
+  ClusterJudge(Caller operator) {
+    this.operator = operator;
+    cluster = operator.cluster();
+  }
+
+  /// All servers must be voters and follow one leader, and each agent must see all others alive.
+  Optional<String> disagreement() {
+    Optional<Server> leader = cluster.leader().flatMap(Node::server);
+    if (leader.isEmpty()) {
+      return Optional.of("there is no leader");
+    }
+    LogStatus status = leader.get().status();
+    if (status.peers().stream().filter(LogStatus.Peer::voter).count() < cluster.servers().size()) {
+      return Optional.of("the members are " + status.peers());
+    }
+    return first(
+            cluster.servers(),
+            node ->
+                node.server().flatMap(Server::leader).equals(status.leader())
+                    ? ""
+                    : "does not follow the leader")
+        .or(() -> first(cluster.nodes(), this::missingMembers));
+  }
+
+  private String missingMembers(Node node) {
+    long alive =
+        node.process().flatMap(AgentProcess::agent).stream()
+            .flatMap(agent -> agent.members(false).stream())
+            .filter(it -> it.status() == ALIVE)
+            .count();
+    return alive == cluster.nodes().size() ? "" : "sees " + alive + " members alive";
+  }
+
+  /// As [#disagreement]. Each agent must also accept a write, and list all nodes as passing.
+  Optional<String> outage() {
+    return disagreement().or(() -> first(cluster.nodes(), this::failedRequest));
+  }
+
+  private String failedRequest(Node node) {
+    Reply write = operator.send(node, Request.put("/v1/kv/judge/" + node, ""), TIMEOUT);
+    if (!write.isOk()) {
+      return "answers a write with " + write;
+    }
+    Reply checks = operator.send(node, Request.get("/v1/health/state/passing"), TIMEOUT);
+    return checks.isOk()
+            && Collections.frequency(checks.json().findValuesAsText("CheckID"), "serfHealth")
+                == cluster.nodes().size()
+        ? ""
+        : "lists the passing checks " + checks;
+  }
+
+  /// Without callers, every request must end and return its memory, and every server must apply all
+  /// entries.
+  Optional<String> unfinishedWork() {
+    return first(cluster.nodes(), this::unfinishedWork);
+  }
+
+  private String unfinishedWork(Node node) {
+    AgentProcess agent = node.process().orElseThrow();
+    List<Request> open = agent.http().orElseThrow().openRequests();
+    if (!open.isEmpty()) {
+      return "has not ended " + open;
+    }
+    long bytes = agent.memory().openRequests().usedBytes();
+    if (bytes != 0) {
+      return "counts " + bytes + " bytes for open requests";
+    }
+    long committed = cluster.logs().committedEntries();
+    long applied = node.server().map(it -> it.status().appliedIndex()).orElse(committed);
+    return applied == committed ? "" : "has applied " + applied + " of " + committed + " entries";
+  }
+
+  /// Call it while there is no [#unfinishedWork()].
+  void requireEqualReplicas() {
+    List<Bytes> states = cluster.servers().stream().map(ClusterJudge::state).toList();
+    operator
+        .world()
+        .check(states.stream().distinct().count() == 1, "the servers have different states");
+  }
+
+  private static Bytes state(Node server) {
+    var image = new ByteArrayOutputStream();
+    try {
+      server.server().orElseThrow().store().capture().writeTo(image);
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to write the state of " + server, e);
+    }
+    return Bytes.owning(image.toByteArray());
+  }
+
+  /// @param problem returns an empty text for none
+  private static Optional<String> first(List<Node> nodes, Function<Node, String> problem) {
+    for (Node node : nodes) {
+      String found = problem.apply(node);
+      if (!found.isEmpty()) {
+        return Optional.of(node + " " + found);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,60 @@
+package org.consulkv.simulator;
+
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.simulator.cluster.ClusterSettings;
+import org.consulkv.simulator.fault.Crash;
+import org.consulkv.simulator.fault.Fault;
+import org.consulkv.simulator.fault.Partition;
+import org.consulkv.simulator.machine.SimulationRandom;
+import org.consulkv.simulator.workload.Registers;
+import org.consulkv.simulator.workload.Workload;
+
+/// The cluster, the workloads and the faults of one simulation. Each seed leaves out some workloads
+/// and faults, because one that is always on hides the bugs that need its absence (Groce et al.,
+/// "Swarm Testing", 2012).
+///
+/// @param faultTime how long faults are injected
+record Swarm(
+    ClusterSettings cluster, List<Workload> workloads, List<Fault> faults, Duration faultTime) {
+  static List<Workload> allWorkloads() {
+    return List.of(new Registers());
+  }
+
+  static List<Fault> allFaults() {
+    return List.of(new Crash(), new Partition());
+  }
+
+  /// @param only the name of one; empty for all
+  static List<Workload> workloads(String only) {
+    return allWorkloads().stream().filter(it -> only.isEmpty() || nameOf(it).equals(only)).toList();
+  }
+
+  /// @param only as for [#workloads(String)]
+  static Swarm choose(SimulationRandom random, String only) {
+    ClusterSettings cluster = ClusterSettings.choose(random);
+    List<Workload> workloads = random.some(workloads(only));
+    for (Workload workload : workloads) {
+      cluster = workload.adjust(cluster);
+    }
+    return new Swarm(
+        cluster, workloads, random.some(allFaults()), Duration.ofSeconds(random.between(20, 90)));
+  }
+
+  /// The simple name of the class of a workload or a fault.
+  static String nameOf(Object part) {
+    return part.getClass().getSimpleName();
+  }
+
+  @Override
+  public String toString() {
+    return cluster
+        + " with "
+        + workloads.stream().map(Swarm::nameOf).toList()
+        + " and "
+        + faults.stream().map(Swarm::nameOf).toList()
+        + " for "
+        + faultTime.toSeconds()
+        + " s";
+  }
+}

@@ -1,0 +1,205 @@
+package org.consulkv.simulator.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.config.telemetry.LogLevel;
+import org.consulkv.consensus.config.RatisLogConfig;
+import org.consulkv.consensus.storage.GroupLayout;
+import org.consulkv.environment.directory.AgentIdentity;
+import org.consulkv.environment.process.AgentDependencies;
+import org.consulkv.http.HttpServer;
+import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.process.ProcessResources;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.DurableLog;
+import org.consulkv.ports.Heap;
+import org.consulkv.ports.StateMachine;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.router.CallWorkers;
+import org.consulkv.runtime.RunningAgent;
+import org.consulkv.runtime.server.AgentDrivers;
+import org.consulkv.simulator.driver.SimulatedAgentNetwork;
+import org.consulkv.simulator.driver.SimulatedProbers;
+import org.consulkv.simulator.http.HttpPort;
+import org.consulkv.simulator.log.SimulatedLog;
+import org.consulkv.simulator.machine.SimulatedEventLoop;
+import org.consulkv.simulator.machine.SimulatedProcess;
+import org.consulkv.state.Outcome;
+import org.consulkv.telemetry.log.LogControl;
+import org.consulkv.telemetry.log.LogStream;
+import org.jspecify.annotations.Nullable;
+
+/// One run of an agent, from its start to its crash. `RunningAgent` and `HttpServer` assemble it,
+/// as in production; this class only supplies what they get from outside.
+///
+/// Threading: confined to the simulation's thread.
+public final class AgentProcess {
+  private static final long HEAP_BYTES = 1L << 30;
+
+  private final SimulatedCluster cluster;
+  private final SimulatedProcess process;
+  private final MemoryPlan memory = new MemoryPlan(HEAP_BYTES);
+  private @Nullable SimulatedLog<Outcome> log;
+  private @Nullable RunningAgent agent;
+  private @Nullable HttpPort http;
+
+  AgentProcess(SimulatedCluster cluster, SimulatedProcess process, LoadedConfig config) {
+    this.cluster = cluster;
+    this.process = process;
+    process.spawn(() -> run(config));
+  }
+
+  public SimulatedProcess process() {
+    return process;
+  }
+
+  /// Empty while the agent starts.
+  public Optional<RunningAgent> agent() {
+    return Optional.ofNullable(agent);
+  }
+
+  /// Empty for a client agent, and while the agent starts.
+  public Optional<SimulatedLog<Outcome>> log() {
+    return Optional.ofNullable(log);
+  }
+
+  /// Empty while the agent starts.
+  public Optional<HttpPort> http() {
+    return Optional.ofNullable(http);
+  }
+
+  public MemoryPlan memory() {
+    return memory;
+  }
+
+  private void run(LoadedConfig config) {
+    AgentIdentity identity = AgentIdentity.acquire(config.config(), process.random());
+    process.onExit(identity::close);
+    var resources =
+        new ProcessResources(
+            process::spawn, (_, threads) -> process.pool(threads), memory, new EmptyHeap());
+    var dependencies =
+        new AgentDependencies(
+            identity,
+            new UnusedLogControl(),
+            () -> config,
+            process,
+            process,
+            process.random().fork(),
+            resources,
+            _ -> true,
+            CompletableFuture.completedStage(null));
+    var drivers =
+        new AgentDrivers(
+            new SimulatedAgentNetwork(process, cluster.calls()),
+            (settings, machine, _, _, methods, _) -> startLog(settings, machine, methods),
+            (_, _, _) -> new SimulatedProbers(process),
+            new CallWorkers(process, process));
+    RunningAgent started = RunningAgent.startEmbedded(config, dependencies, List.of(), drivers);
+    agent = started;
+    process.onExit(() -> started.server().ifPresent(cluster::noteRestores));
+    AsyncErrors.whenDone(
+        started.ended(),
+        (status, _) ->
+            process.world().check(false, "%s exits with status %d", process.name(), status));
+    listen(started);
+    started.awaitStart();
+  }
+
+  private void listen(RunningAgent started) {
+    List<SimulatedEventLoop> loops =
+        Stream.generate(() -> new SimulatedEventLoop(process))
+            .limit(cluster.settings().eventLoops())
+            .toList();
+    Supplier<SimulatedEventLoop> anyLoop = () -> process.random().pick(loops);
+    http = new HttpPort(HttpServer.serve(started, anyLoop::get), anyLoop);
+    process.listen(HttpPort.NUMBER, http);
+  }
+
+  private DurableLog<Outcome> startLog(
+      RatisLogConfig settings, StateMachine<Outcome> machine, RpcMethods methods)
+      throws IOException {
+    // A server refuses to start again without it.
+    Files.createDirectories(GroupLayout.groupDirectory(settings.directory()).resolve("current"));
+    SimulatedLog<Outcome> started =
+        cluster
+            .logs()
+            .start(
+                settings.id(),
+                settings.initialMembers(),
+                machine,
+                process,
+                process,
+                process.random().fork());
+    log = started;
+    process.listen(SimulatedCluster.SERVER_PORT, methods);
+    process.onExit(() -> {
+      if (process.host().isOn()) {
+        started.kill();
+      } else {
+        started.cutPower();
+      }
+    });
+    return started;
+  }
+
+  /// The heap of the JVM must not decide anything.
+  private static final class EmptyHeap implements Heap {
+    @Override
+    public long maxBytes() {
+      return HEAP_BYTES;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return HEAP_BYTES;
+    }
+
+    @Override
+    public void growInLargeSteps(boolean large) {}
+
+    @Override
+    public void shrinkSoon(boolean soon) {}
+
+    @Override
+    public long usedBytes() {
+      return 0;
+    }
+
+    @Override
+    public long liveBytes() {
+      return 0;
+    }
+
+    @Override
+    public boolean isConcurrent() {
+      return true;
+    }
+
+    @Override
+    public Duration pausedDuring(Duration period) {
+      return Duration.ZERO;
+    }
+
+    @Override
+    public void collect() {}
+  }
+
+  /// All agents log to the trace.
+  private static final class UnusedLogControl implements LogControl {
+    @Override
+    public void setLevel(LogLevel level) {}
+
+    @Override
+    public LogStream.Subscription subscribe(LogLevel level, boolean json, Sink sink) {
+      throw new UnsupportedOperationException("a simulated agent has no log of its own");
+    }
+  }
+}

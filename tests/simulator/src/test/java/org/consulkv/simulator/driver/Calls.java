@@ -1,0 +1,58 @@
+package org.consulkv.simulator.driver;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.simulator.machine.SimulatedProcess;
+
+/// The calls between all agents: their faults, and who observes them.
+///
+/// Threading: confined to the simulation's thread.
+public final class Calls {
+  private final List<Consumer<Call>> observers = new ArrayList<>();
+  private ReplyFaults faults = ReplyFaults.NONE;
+
+  /// One call, from its start.
+  ///
+  /// @param served completes when the handler has answered; never if the request did not reach one
+  /// @param result the future of the caller
+  public record Call(
+      SimulatedProcess caller,
+      InetSocketAddress to,
+      String method,
+      Bytes request,
+      CompletableFuture<Bytes> served,
+      CompletableFuture<Bytes> result) {}
+
+  /// The faults between a handler and its caller.
+  ///
+  /// @param lossRate the share of replies in whose place the connection is reset
+  /// @param delayRate the share of replies that are late, so that later ones overtake them
+  /// @param maxDelay the longest time by which they are late; more than a millisecond
+  public record ReplyFaults(double lossRate, double delayRate, Duration maxDelay) {
+    public static final ReplyFaults NONE = new ReplyFaults(0, 0, Duration.ofSeconds(1));
+  }
+
+  public void observe(Consumer<Call> observer) {
+    observers.add(observer);
+  }
+
+  public void setReplyFaults(ReplyFaults changed) {
+    faults = changed;
+  }
+
+  ReplyFaults replyFaults() {
+    return faults;
+  }
+
+  Call start(SimulatedProcess caller, InetSocketAddress to, String method, Bytes request) {
+    var call =
+        new Call(caller, to, method, request, new CompletableFuture<>(), new CompletableFuture<>());
+    observers.forEach(observer -> observer.accept(call));
+    return call;
+  }
+}

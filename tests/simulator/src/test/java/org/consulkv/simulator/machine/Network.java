@@ -1,0 +1,125 @@
+package org.consulkv.simulator.machine;
+
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// The links between hosts. Each direction of a link can be cut by itself. Packets may be lost,
+/// late and reordered; a [Socket] hides that, as TCP does.
+///
+/// Threading: confined to the simulation's thread.
+public final class Network {
+  private static final long MIN_LATENCY_NANOS = 50_000;
+  private static final long JITTER_NANOS = 450_000;
+
+  private final World world;
+  private final SimulationRandom random;
+  private final Map<InetAddress, Host> hosts = new HashMap<>();
+  private final Set<Link> cut = new HashSet<>();
+  private Quality quality = Quality.PERFECT;
+
+  private record Link(Host from, Host to) {}
+
+  /// The faults of all links that are not cut.
+  ///
+  /// @param lossRate the share of packets that are lost
+  /// @param delayRate the share of packets, and of messages on connections, that are late
+  /// @param maxDelay the longest time by which they are late; more than a millisecond
+  public record Quality(double lossRate, double delayRate, Duration maxDelay) {
+    public static final Quality PERFECT = new Quality(0, 0, Duration.ofSeconds(1));
+  }
+
+  Network(World world, SimulationRandom random) {
+    this.world = world;
+    this.random = random;
+  }
+
+  /// Adds a host at the next free address.
+  public Host addHost(String name) {
+    var host = new Host(world, name, InetAddress.ofLiteral("10.0.0." + (hosts.size() + 1)));
+    hosts.put(host.address(), host);
+    return host;
+  }
+
+  /// Drops all packets in this direction.
+  public void cut(Host from, Host to) {
+    cut.add(new Link(from, to));
+  }
+
+  /// Repairs all links that are cut.
+  public void reconnect() {
+    cut.clear();
+  }
+
+  public void setQuality(Quality changed) {
+    quality = changed;
+  }
+
+  /// Whether packets in this direction can arrive.
+  public boolean reaches(Host from, Host to) {
+    return to.isOn() && (cut.isEmpty() || !cut.contains(new Link(from, to)));
+  }
+
+  long latencyNanos(Host from, Host to) {
+    long usual = MIN_LATENCY_NANOS + random.below(JITTER_NANOS);
+    return !from.equals(to) && random.chance(quality.delayRate())
+        ? usual + random.between(Duration.ofMillis(1), quality.maxDelay()).toNanos()
+        : usual;
+  }
+
+  /// Sends a packet to whichever process listens on the port when it arrives.
+  ///
+  /// @param delivery gets the service of the port, as an event of its process
+  public <T> void sendPacket(
+      Host from, InetSocketAddress to, Class<T> service, Consumer<T> delivery) {
+    Host target = hosts.get(to.getAddress());
+    if (target != null && reaches(from, target) && !random.chance(quality.lossRate())) {
+      world
+          .scheduler()
+          .after(
+              latencyNanos(from, target),
+              () ->
+                  target
+                      .listener(to.getPort())
+                      .ifPresent(it ->
+                          it.process().run(() -> delivery.accept(service.cast(it.service())))));
+    }
+  }
+
+  /// Opens a connection. The future completes in the calling process. It fails with a
+  /// [ConnectException] if no process listens on the port, and with a [SocketTimeoutException] if
+  /// the host does not respond.
+  public CompletableFuture<Socket> connect(
+      SimulatedProcess from, InetSocketAddress to, Duration timeout) {
+    var connected = new CompletableFuture<Socket>();
+    Host target = hosts.get(to.getAddress());
+    if (target != null && reaches(from.host(), target) && reaches(target, from.host())) {
+      long roundTripNanos = latencyNanos(from.host(), target) + latencyNanos(target, from.host());
+      if (roundTripNanos < timeout.toNanos()) {
+        from.after(
+            Duration.ofNanos(roundTripNanos),
+            () ->
+                target
+                    .listener(to.getPort())
+                    .ifPresentOrElse(
+                        listener -> connected.complete(Socket.connect(from, listener)),
+                        () ->
+                            connected.completeExceptionally(
+                                new ConnectException("connection refused"))));
+        return connected;
+      }
+    }
+    from.after(
+        timeout,
+        () -> connected.completeExceptionally(new SocketTimeoutException("connection timed out")));
+    return connected;
+  }
+}

@@ -1,0 +1,32 @@
+package org.consulkv.simulator.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import org.consulkv.simulator.http.Request;
+
+/// Creates ACL tokens through the API.
+public final class Tokens {
+  private Tokens() {}
+
+  /// A token with a policy of its own.
+  public record Token(String accessor, String secret) {}
+
+  /// @param operator has the management token
+  public static Token create(Caller operator, String rules) {
+    String policy = "policy-" + operator.random().uuid();
+    operator.require(
+        Request.put(
+            "/v1/acl/policy",
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("Name", policy)
+                .put("Rules", rules)
+                .toString()));
+    JsonNode token =
+        operator
+            .require(
+                Request.put("/v1/acl/token", "{\"Policies\": [{\"Name\": \"" + policy + "\"}]}"))
+            .json();
+    return new Token(token.path("AccessorID").asText(), token.path("SecretID").asText());
+  }
+}
