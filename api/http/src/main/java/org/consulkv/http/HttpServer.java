@@ -71,7 +71,6 @@ import org.consulkv.http.security.audit.AuditedCalls;
 import org.consulkv.http.security.keyring.KeyringRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
-import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.routing.router.ReadYourWrites;
@@ -135,7 +134,7 @@ public final class HttpServer implements AutoCloseable {
             config.http().maxHeaderBytes(),
             config.http().responseHeaders(),
             agent.eventLoops(),
-            MemoryBudget.INPUT,
+            agent.resources().input(),
             agent.resources().openRequests());
     ListenerTls tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
     try (var rollback = new StartRollback()) {
@@ -170,7 +169,7 @@ public final class HttpServer implements AutoCloseable {
             loops,
             new ReadYourWrites(agent.server(), agent.router().timers()),
             agent.cluster().seenStates(),
-            agent.resources().openRequests(),
+            agent.resources(),
             agent.router().timers(),
             new AccessLog(agent.cluster().requestLog()))
         .addTo(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.server.Server;
 import org.consulkv.simulator.cluster.AgentProcess;
@@ -26,6 +27,7 @@ final class ClusterJudge {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int ALIVE = 1;
 
+  private final long initialOutputBytes = OutputBudget.PROCESS.heldBytes();
   private final Caller operator;
   private final SimulatedCluster cluster;
 
@@ -83,7 +85,15 @@ final class ClusterJudge {
   /// Without callers, every request must end and return its memory, and every server must apply all
   /// entries.
   Optional<String> unfinishedWork() {
-    return first(cluster.nodes(), this::unfinishedWork);
+    return first(cluster.nodes(), this::unfinishedWork).or(this::unsentOutput);
+  }
+
+  /// All agents of the JVM share this budget, and one that is killed never returns its part.
+  private Optional<String> unsentOutput() {
+    long bytes = OutputBudget.PROCESS.heldBytes() - initialOutputBytes;
+    return bytes <= 0 || cluster.nodes().stream().anyMatch(Node::hasRestarted)
+        ? Optional.empty()
+        : Optional.of("the agents count " + bytes + " bytes for responses");
   }
 
   private String unfinishedWork(Node node) {
@@ -92,9 +102,10 @@ final class ClusterJudge {
     if (!open.isEmpty()) {
       return "has not ended " + open;
     }
-    long bytes = agent.memory().openRequests().usedBytes();
+    long bytes =
+        agent.resources().openRequests().usedBytes() + agent.resources().input().heldBytes();
     if (bytes != 0) {
-      return "counts " + bytes + " bytes for open requests";
+      return "counts " + bytes + " bytes for requests";
     }
     long committed = cluster.logs().committedEntries();
     long applied = node.server().map(it -> it.status().appliedIndex()).orElse(committed);

@@ -3,10 +3,13 @@ package org.consulkv.simulator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.simulator.cluster.LogCapture;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.cluster.SimulatedCluster;
+import org.consulkv.simulator.driver.Calls;
 import org.consulkv.simulator.fault.Fault;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.machine.Host;
@@ -142,9 +145,20 @@ final class Simulation {
     Duration mean = injector.random().between(Duration.ofSeconds(1), Duration.ofSeconds(15));
     injector.sleep(injector.random().around(mean));
     while (!injectors.isStopping()) {
+      if (injector.random().chance(0.5)) {
+        awaitWrite(injector);
+      }
       fault.inject(injector);
       injector.sleep(injector.random().around(mean));
     }
+  }
+
+  /// Waits until a write is on its way, which a fault at a random time would seldom meet.
+  private static void awaitWrite(Caller injector) {
+    CompletableFuture<Calls.Call> write =
+        injector.cluster().calls().next(call -> call.method().equals(ApiCalls.API_ATTEMPT.name()));
+    injector.process().completeOnTimeout(write, null, Duration.ofSeconds(1)).join();
+    injector.sleep(injector.random().between(Duration.ofNanos(50_000), Duration.ofMillis(10)));
   }
 
   private void stop(List<Callers> groups) {

@@ -3,10 +3,20 @@ package org.consulkv.simulator;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.simulator.cluster.ClusterSettings;
+import org.consulkv.simulator.fault.BadNetwork;
+import org.consulkv.simulator.fault.BadReplies;
+import org.consulkv.simulator.fault.ClockJump;
+import org.consulkv.simulator.fault.Compaction;
 import org.consulkv.simulator.fault.Crash;
 import org.consulkv.simulator.fault.Fault;
+import org.consulkv.simulator.fault.LeaderTransfer;
 import org.consulkv.simulator.fault.Partition;
+import org.consulkv.simulator.fault.Pause;
+import org.consulkv.simulator.fault.Restore;
+import org.consulkv.simulator.fault.SlowApply;
 import org.consulkv.simulator.machine.SimulationRandom;
+import org.consulkv.simulator.workload.Counters;
+import org.consulkv.simulator.workload.Locks;
 import org.consulkv.simulator.workload.Registers;
 import org.consulkv.simulator.workload.Workload;
 
@@ -18,11 +28,21 @@ import org.consulkv.simulator.workload.Workload;
 record Swarm(
     ClusterSettings cluster, List<Workload> workloads, List<Fault> faults, Duration faultTime) {
   static List<Workload> allWorkloads() {
-    return List.of(new Registers());
+    return List.of(new Registers(), new Counters(), new Locks());
   }
 
   static List<Fault> allFaults() {
-    return List.of(new Crash(), new Partition());
+    return List.of(
+        new Crash(),
+        new Pause(),
+        new Partition(),
+        new BadNetwork(),
+        new BadReplies(),
+        new SlowApply(),
+        new Compaction(),
+        new LeaderTransfer(),
+        new Restore(),
+        new ClockJump());
   }
 
   /// @param only the name of one; empty for all
@@ -37,8 +57,11 @@ record Swarm(
     for (Workload workload : workloads) {
       cluster = workload.adjust(cluster);
     }
+    boolean mayRestore = workloads.stream().allMatch(Workload::toleratesRestores);
+    List<Fault> faults =
+        allFaults().stream().filter(it -> mayRestore || !(it instanceof Restore)).toList();
     return new Swarm(
-        cluster, workloads, random.some(allFaults()), Duration.ofSeconds(random.between(20, 90)));
+        cluster, workloads, random.some(faults), Duration.ofSeconds(random.between(20, 90)));
   }
 
   /// The simple name of the class of a workload or a fault.

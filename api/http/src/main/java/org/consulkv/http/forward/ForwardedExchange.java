@@ -40,6 +40,7 @@ final class ForwardedExchange extends ReceivedExchange {
 
   private final ReadYourWrites readYourWrites;
   private final RequestGate gate;
+  private final MemoryBudget input;
   private final SeenStates states;
   private final RunningCall answer = new RunningCall();
   private final @Nullable AttemptReceipt receipt;
@@ -52,11 +53,13 @@ final class ForwardedExchange extends ReceivedExchange {
       EventLoop loop,
       ReadYourWrites readYourWrites,
       SeenStates states,
-      RequestGate gate) {
+      RequestGate gate,
+      MemoryBudget input) {
     super(request, loop, states);
     this.readYourWrites = readYourWrites;
     this.states = states;
     this.gate = gate;
+    this.input = input;
     receipt = request.attempt().map(AttemptReceipt::new).orElse(null);
     AsyncErrors.whenDone(
         answer,
@@ -85,8 +88,7 @@ final class ForwardedExchange extends ReceivedExchange {
       return true;
     }
     if (parsed == null) {
-      MemoryBudget.Transfer begun =
-          MemoryBudget.INPUT.begin(request.origin().address(peer()), () -> {});
+      MemoryBudget.Transfer begun = input.begin(request.origin().address(peer()), () -> {});
       AsyncErrors.whenDone(answer, (_, _) -> begun.end());
       parsed = begun;
     }

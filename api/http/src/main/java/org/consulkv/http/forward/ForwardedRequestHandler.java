@@ -23,8 +23,8 @@ import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
@@ -60,6 +60,7 @@ public final class ForwardedRequestHandler {
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final FairQueue fairQueue;
+  private final MemoryBudget input;
   private final long maxHeadBytes;
   private final Dispatcher api;
   private final AccessLog accessLog;
@@ -76,22 +77,24 @@ public final class ForwardedRequestHandler {
   }
 
   /// @param loops supplies the event loop of each request that is not from a follower
-  /// @param waiting counts the requests that wait for their turn
+
   public ForwardedRequestHandler(
       Dispatcher api,
       int maxHeaderBytes,
       Supplier<EventLoop> loops,
       ReadYourWrites readYourWrites,
       SeenStates states,
-      Account waiting,
+      ProcessResources resources,
       Timers timers,
       AccessLog accessLog) {
     this.accessLog = accessLog;
     fairQueue =
         FairQueue.forWork(
             MAX_QUEUED,
-            new QueueLimits(waiting, MAX_WAIT, timers, Overload.of("forwarded requests")));
+            new QueueLimits(
+                resources.openRequests(), MAX_WAIT, timers, Overload.of("forwarded requests")));
     this.api = api;
+    input = resources.input();
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
     this.loops = loops;
     this.readYourWrites = readYourWrites;
@@ -120,7 +123,7 @@ public final class ForwardedRequestHandler {
     RequestHandler call = open(request);
     Optional<EventLoop> ofFollower = loopOfFollower(request);
     EventLoop loop = ofFollower.orElseGet(loops);
-    var exchange = new ForwardedExchange(request, loop, readYourWrites, states, gate);
+    var exchange = new ForwardedExchange(request, loop, readYourWrites, states, gate, input);
     AsyncErrors.whenDone(exchange.answer(), (_, _) -> exchange.logTo(accessLog));
     if (ofFollower.isPresent()) {
       loop.execute(() -> handle(call, exchange));
@@ -158,10 +161,8 @@ public final class ForwardedRequestHandler {
 
   private void answer(InputStream from, OutputStream to) throws IOException {
     CallerId agent = CallerId.ofAddress(RpcPeer.current().ip());
-    MemoryBudget.Transfer memory =
-        MemoryBudget.INPUT.begin(agent, Thread.currentThread()::interrupt);
-    MemoryBudget.Transfer headMemory =
-        MemoryBudget.INPUT.begin(agent, Thread.currentThread()::interrupt);
+    MemoryBudget.Transfer memory = input.begin(agent, Thread.currentThread()::interrupt);
+    MemoryBudget.Transfer headMemory = input.begin(agent, Thread.currentThread()::interrupt);
     try {
       ForwardedRequest request = head(from, headMemory);
       RequestHandler call = open(request);

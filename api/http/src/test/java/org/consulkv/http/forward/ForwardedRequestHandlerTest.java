@@ -17,7 +17,7 @@ import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.ReadYourWrites;
@@ -43,7 +43,7 @@ class ForwardedRequestHandlerTest {
             channel::eventLoop,
             new ReadYourWrites(Optional.empty(), new VirtualTime()),
             new SeenStates("dc1", Optional.empty()),
-            new Account(8 << 20),
+            ProcessResources.system(),
             new VirtualTime(),
             new AccessLog(RequestLog.NO_WARNINGS))
         .addTo(methods, 1 << 20);

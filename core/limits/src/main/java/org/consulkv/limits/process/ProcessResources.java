@@ -2,6 +2,7 @@ package org.consulkv.limits.process;
 
 import java.util.concurrent.Executor;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.Heap;
@@ -11,7 +12,9 @@ import org.consulkv.ports.SystemHeap;
 /// clock and the timers, so that a test can decide the order of all tasks.
 ///
 /// @param blocking runs each task on a thread of its own, which may wait for files or futures
-public record ProcessResources(Executor blocking, Pools pools, MemoryPlan memory, Heap heap) {
+/// @param input counts the requests that are being received or parsed
+public record ProcessResources(
+    Executor blocking, Pools pools, MemoryPlan memory, MemoryBudget input, Heap heap) {
   /// Creates the threads for long computations.
   @FunctionalInterface
   public interface Pools {
@@ -22,11 +25,15 @@ public record ProcessResources(Executor blocking, Pools pools, MemoryPlan memory
   /// Virtual threads, [WorkerThreads] and the heap of this JVM.
   public static ProcessResources system() {
     return new ProcessResources(
-        Thread::startVirtualThread, WorkerThreads::of, MemoryPlan.PROCESS, new SystemHeap());
+        Thread::startVirtualThread,
+        WorkerThreads::of,
+        MemoryPlan.PROCESS,
+        MemoryBudget.INPUT,
+        new SystemHeap());
   }
 
   public ProcessResources withHeap(Heap other) {
-    return new ProcessResources(blocking, pools, memory, other);
+    return new ProcessResources(blocking, pools, memory, input, other);
   }
 
   /// Returns new threads for one kind of long work of requests.

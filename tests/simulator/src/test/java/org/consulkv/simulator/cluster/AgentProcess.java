@@ -15,6 +15,8 @@ import org.consulkv.consensus.storage.GroupLayout;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.AsyncErrors;
@@ -45,7 +47,7 @@ public final class AgentProcess {
 
   private final SimulatedCluster cluster;
   private final SimulatedProcess process;
-  private final MemoryPlan memory = new MemoryPlan(HEAP_BYTES);
+  private final ProcessResources resources;
   private @Nullable SimulatedLog<Outcome> log;
   private @Nullable RunningAgent agent;
   private @Nullable HttpPort http;
@@ -53,6 +55,14 @@ public final class AgentProcess {
   AgentProcess(SimulatedCluster cluster, SimulatedProcess process, LoadedConfig config) {
     this.cluster = cluster;
     this.process = process;
+    var memory = new MemoryPlan(HEAP_BYTES);
+    resources =
+        new ProcessResources(
+            process::spawn,
+            (_, threads) -> process.pool(threads),
+            memory,
+            new MemoryBudget(memory.bytes(HeapShare.INPUT), process),
+            new EmptyHeap());
     process.spawn(() -> run(config));
   }
 
@@ -75,16 +85,14 @@ public final class AgentProcess {
     return Optional.ofNullable(http);
   }
 
-  public MemoryPlan memory() {
-    return memory;
+  public ProcessResources resources() {
+    return resources;
   }
 
   private void run(LoadedConfig config) {
     AgentIdentity identity = AgentIdentity.acquire(config.config(), process.random());
     process.onExit(identity::close);
-    var resources =
-        new ProcessResources(
-            process::spawn, (_, threads) -> process.pool(threads), memory, new EmptyHeap());
+
     var dependencies =
         new AgentDependencies(
             identity,

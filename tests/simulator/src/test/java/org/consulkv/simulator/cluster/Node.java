@@ -24,6 +24,7 @@ public final class Node {
   private final String agentToken;
   private @Nullable LoadedConfig config;
   private @Nullable AgentProcess current;
+  private int starts;
 
   Node(SimulatedCluster cluster, String name, boolean isServer) {
     this.cluster = cluster;
@@ -65,6 +66,10 @@ public final class Node {
     return process().flatMap(AgentProcess::agent).flatMap(RunningAgent::server);
   }
 
+  public boolean hasRestarted() {
+    return starts > 1;
+  }
+
   /// Starts the agent, unless it runs, and returns at once.
   public void start() {
     if (process().isEmpty()) {
@@ -74,6 +79,7 @@ public final class Node {
                 new ConfigInput(false, List.of(), Optional.empty(), configuration(), List.of()));
       }
       cluster.world().trace().add(name(), "starts");
+      starts++;
       current = new AgentProcess(cluster, host.start(name()), config);
     }
   }

@@ -2,18 +2,20 @@ package org.consulkv.simulator.driver;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.simulator.machine.SimulatedProcess;
 
 /// The calls between all agents: their faults, and who observes them.
 ///
 /// Threading: confined to the simulation's thread.
 public final class Calls {
-  private final List<Consumer<Call>> observers = new ArrayList<>();
+  private final List<Consumer<Call>> observers = new CopyOnWriteArrayList<>();
   private ReplyFaults faults = ReplyFaults.NONE;
 
   /// One call, from its start.
@@ -39,6 +41,20 @@ public final class Calls {
 
   public void observe(Consumer<Call> observer) {
     observers.add(observer);
+  }
+
+  /// Completes when the next matching call starts.
+  public CompletableFuture<Call> next(Predicate<Call> matches) {
+    var found = new CompletableFuture<Call>();
+    Consumer<Call> observer =
+        call -> {
+          if (matches.test(call)) {
+            found.complete(call);
+          }
+        };
+    observers.add(observer);
+    AsyncErrors.whenDone(found, (_, _) -> observers.remove(observer));
+    return found;
   }
 
   public void setReplyFaults(ReplyFaults changed) {

@@ -22,6 +22,10 @@ public record Request(String method, String target, SortedMap<String, String> he
     return new Request("PUT", target, new TreeMap<>(), body);
   }
 
+  public static Request post(String target) {
+    return new Request("POST", target, new TreeMap<>(), Bytes.EMPTY);
+  }
+
   public static Request delete(String target) {
     return new Request("DELETE", target, new TreeMap<>(), Bytes.EMPTY);
   }

@@ -1,23 +1,18 @@
 package org.consulkv.simulator.workload;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.testkit.linearizability.Operation;
 
 /// Keys that several callers read, write, swap and delete. Their histories must be linearizable.
-/// Each write has a value of its own, and a key is replaced when its history has become long.
+/// Each write has a value of its own.
 public final class Registers implements Workload {
-  private static final int OPERATIONS_PER_KEY = 100;
-
-  private final List<RegisterHistory> all = new ArrayList<>();
-  private final Map<Integer, RegisterHistory> current = new HashMap<>();
-  private int keys;
+  private final RegisterHistory.Keys keys = new RegisterHistory.Keys("register/");
   private int values;
+
+  @Override
+  public boolean toleratesRestores() {
+    return true;
+  }
 
   @Override
   public String rules() {
@@ -26,66 +21,41 @@ public final class Registers implements Workload {
 
   @Override
   public void start(Callers callers, Caller operator) {
-    keys = operator.random().between(1, 3);
-    callers.repeat("register", operator.random().between(2, 5), this::step);
+    int count = operator.random().between(1, 3);
+    callers.repeat(
+        "register",
+        operator.random().between(2, 5),
+        caller -> step(caller, keys.pick(caller, count)));
   }
 
-  private void step(Caller caller) {
-    RegisterHistory register =
-        current.compute(
-            caller.random().between(1, keys),
-            (_, used) -> used != null && used.size() < OPERATIONS_PER_KEY ? used : newRegister());
-    String path = "/v1/kv/" + register.key();
+  private void step(Caller caller, RegisterHistory register) {
     switch (caller.random().between(1, 8)) {
-      case 1, 2 -> put(caller, register);
-      case 3 ->
-          write(caller, register, Request.delete(path), new Operation.Write(Operation.ABSENT));
-      case 4, 5 -> read(caller, register, "").ifPresent(found -> swap(caller, register, found));
-      case 6 -> read(caller, register, "?consistent");
-      default -> read(caller, register, "");
+      case 1, 2 -> write(caller, register, ++values);
+      case 3 -> write(caller, register, Operation.ABSENT);
+      case 4, 5 ->
+          register
+              .read(caller, "", Registers::number)
+              .ifPresent(found -> swap(caller, register, found));
+      case 6 -> register.read(caller, "?consistent", Registers::number);
+      default -> register.read(caller, "", Registers::number);
     }
   }
 
-  private RegisterHistory newRegister() {
-    all.add(new RegisterHistory("register/" + all.size()));
-    return all.getLast();
-  }
-
-  private Optional<KeyValue> read(Caller caller, RegisterHistory register, String query) {
-    long startNanos = caller.world().nowNanos();
-    Optional<KeyValue> found =
-        KeyValue.of(caller.send(Request.get("/v1/kv/" + register.key() + query)));
-    found.ifPresent(it -> register.completed(caller, new Operation.Read(number(it)), startNanos));
-    return found;
-  }
-
-  private void put(Caller caller, RegisterHistory register) {
-    int value = ++values;
-    write(
-        caller,
-        register,
-        Request.put("/v1/kv/" + register.key(), "" + value),
-        new Operation.Write(value));
-  }
-
-  private static void write(
-      Caller caller, RegisterHistory register, Request request, Operation.Action action) {
-    long startNanos = caller.world().nowNanos();
-    register.written(caller, caller.send(request), action, action, startNanos);
+  private static void write(Caller caller, RegisterHistory register, int value) {
+    Request request =
+        value == Operation.ABSENT
+            ? Request.delete(register.path())
+            : Request.put(register.path(), "" + value);
+    register.write(caller, request, new Operation.Write(value), new Operation.Write(value));
   }
 
   private void swap(Caller caller, RegisterHistory register, KeyValue found) {
     int value = ++values;
-    long startNanos = caller.world().nowNanos();
-    Reply reply =
-        caller.send(
-            Request.put("/v1/kv/" + register.key() + "?cas=" + found.modifyIndex(), "" + value));
-    register.written(
+    register.write(
         caller,
-        reply,
+        Request.put(register.path() + "?cas=" + found.modifyIndex(), "" + value),
         new Operation.Swap(number(found), value),
-        new Operation.RefusedSwap(number(found)),
-        startNanos);
+        new Operation.RefusedSwap(number(found)));
   }
 
   private static int number(KeyValue key) {
@@ -94,11 +64,14 @@ public final class Registers implements Workload {
 
   @Override
   public void judge(Caller operator) {
-    for (RegisterHistory register : all) {
+    for (RegisterHistory register : keys.all()) {
       operator
           .world()
-          .check(read(operator, register, "").isPresent(), "%s cannot be read", register.key());
-      register.judge(operator.world());
+          .check(
+              register.read(operator, "", Registers::number).isPresent(),
+              "%s cannot be read",
+              register.key());
+      register.judge();
     }
   }
 }
