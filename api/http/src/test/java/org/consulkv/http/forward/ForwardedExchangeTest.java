@@ -11,6 +11,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.routing.router.ReadYourWrites;
@@ -85,6 +86,7 @@ class ForwardedExchangeTest {
         loop,
         new ReadYourWrites(Optional.empty(), new VirtualTime()),
         new SeenStates("dc1", Optional.empty()),
-        RequestGate.opened());
+        RequestGate.opened(),
+        MemoryBudget.INPUT);
   }
 }

@@ -39,9 +39,10 @@ public record Rule(Resource resource, String name, boolean prefix, Access access
         && access == that.access;
   }
 
+  /// Avoids the identity of the enums, so that the rules of a set have the same order in each run.
   @Override
   public int hashCode() {
-    return Objects.hash(resource, name, prefix, access);
+    return Objects.hash(resource.word(), name, prefix, access.word());
   }
 
   /// Keeps hash tables fast if many names have the same hash code.
