@@ -110,6 +110,7 @@ nav:
           - Decision records: internals/adr/README.md
       - Tests and releases:
           - Testing: internals/testing.md
+          - Simulator: internals/simulator.md
           - Fault tests: internals/faults.md
           - Benchmarks: internals/benchmarks.md
           - Compatibility ledger: internals/compatibility-ledger.md

@@ -1,5 +1,5 @@
-# Runs all tiers of tests every night, the Helm chart on a kubelet, the seeded tests with new seeds, and a new
-# sample of the long fault tests.
+# Runs all tiers of tests every night, the Helm chart on a kubelet, the seeded tests and the simulator with new
+# seeds, and a new sample of the long fault tests.
 name: nightly
 
 on:
@@ -24,6 +24,16 @@ jobs:
         with: { distribution: temurin, java-version: 25, cache: maven }
       # The output ends with the options that replay each failure.
       - run: tests/run seeds
+
+  simulator:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      - run: tests/run simulator --minutes 60 --all-situations
+      - run: tests/simulator/find-bugs
 
   kubernetes:
     runs-on: ubuntu-24.04

@@ -110,12 +110,12 @@ class TestTiersTest {
   }
 
   /// Returns the sources that start one themselves or through fixtures. `keytool` is part of the
-  /// JDK, so unit tests may run it.
+  /// JDK, so unit tests may run it, and the simulator starts only the JDK's `java`.
   private static Stream<Source> startingAgentsOrPrograms(Collection<Source> module) {
     List<Source> found = new ArrayList<>();
     module.stream()
         .filter(source -> source.contains(STARTS_AGENT_OR_PROGRAM))
-        .filter(source -> !source.text().contains("keytool"))
+        .filter(source -> !source.text().contains("keytool") && !source.isIn("simulator"))
         .forEach(found::add);
     for (int i = 0; i < found.size(); i++) {
       if (!found.get(i).isTest()) {
