@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -126,7 +127,7 @@ public final class ActivityReplay {
     Map<String, String> state = states.computeIfAbsent(row.owner(), _ -> new HashMap<>());
     String last = state.getOrDefault(row.aspect(), "");
     if (!continues(row, last)) {
-      violations.add("%s does not continue from \"%s\"".formatted(row, last));
+      violations.add(String.format(Locale.ROOT, "%s does not continue from \"%s\"", row, last));
     }
     state.put(row.aspect(), row.to());
     if (row.to().equals("deregistered")) {
@@ -161,13 +162,14 @@ public final class ActivityReplay {
       boolean agrees = listing.isOfKeys() ? agreesOnKey(owner, isListed) : agrees(owner, isListed);
       if (!agrees) {
         violations.add(
-            "%s was %s at index %d, but its rows say %s, and continue with %s"
-                .formatted(
-                    owner,
-                    isListed ? "listed" : "omitted",
-                    listing.index(),
-                    stateOf(owner),
-                    laterRows(owner).stream().limit(2).toList()));
+            String.format(
+                Locale.ROOT,
+                "%s was %s at index %d, but its rows say %s, and continue with %s",
+                owner,
+                isListed ? "listed" : "omitted",
+                listing.index(),
+                stateOf(owner),
+                laterRows(owner).stream().limit(2).toList()));
       }
     }
   }
@@ -220,7 +222,13 @@ public final class ActivityReplay {
                   : status.equals(last.equals("starting") ? "critical" : last);
           if (aspect.startsWith("check ") && !agrees) {
             violations.add(
-                "%s of %s is %s, but its last row says %s".formatted(aspect, owner, status, last));
+                String.format(
+                    Locale.ROOT,
+                    "%s of %s is %s, but its last row says %s",
+                    aspect,
+                    owner,
+                    status,
+                    last));
           }
         }));
   }
