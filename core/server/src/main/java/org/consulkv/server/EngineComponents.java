@@ -122,7 +122,7 @@ final class EngineComponents implements AutoCloseable {
             dependencies.random(),
             blockingQueries,
             dependencies.timers(),
-            dependencies.resources().blocking(),
+            dependencies.resources(),
             limiter,
             capabilities);
     return Gateway.ofServer(

@@ -101,6 +101,12 @@ public final class Context {
     return engine.mayBlock();
   }
 
+  /// One thread for scans of a whole table that any agent can ask for. The limit on the running
+  /// calls of a connection bounds its queue.
+  public Executor scans() {
+    return engine.scans;
+  }
+
   /// The timeline of a state of this server.
   public Timeline timeline(Snapshot state) {
     return Timeline.of(engine.cluster.get(), state);

@@ -2,6 +2,7 @@ package org.consulkv.server.engine.operation;
 
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -40,6 +41,10 @@ public final class Engine {
   private final BlockingQueries blocking;
   private final Timers timers;
   private final Executor mayBlock;
+
+  /// See [Context#scans].
+  final Executor scans;
+
   private final WriteAttempts attempts;
 
   /// @param cluster returns the identity of the cluster
@@ -55,14 +60,15 @@ public final class Engine {
       RandomSource random,
       BlockingQueries blocking,
       Timers timers,
-      Executor mayBlock,
+      ProcessResources resources,
       TokenLimiter limiter,
       Capabilities capabilities) {
     this.capabilities = capabilities;
     this.limiter = limiter;
     this.blocking = blocking;
     this.timers = timers;
-    this.mayBlock = mayBlock;
+    mayBlock = resources.blocking();
+    scans = resources.pools().of("scans", 1);
     this.store = store;
     this.proposer = proposer;
     this.reads = reads;

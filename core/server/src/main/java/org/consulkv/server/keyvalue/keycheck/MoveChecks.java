@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -41,10 +39,6 @@ import org.consulkv.state.txn.TxnOutcome;
 public record MoveChecks(String formerNode, String node) implements Action<Void> {
   private static final int BATCH_KEYS = 32;
 
-  /// Any agent can ask for a scan, so scans get one thread. The limit on the running calls of a
-  /// connection bounds the queue.
-  private static final Executor SCANS = WorkerThreads.of("move-checks", 1);
-
   @Override
   public void validate() {
     if (formerNode.isEmpty() || node.isEmpty() || FoldedName.same(formerNode, node)) {
@@ -70,7 +64,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
   @Override
   public CompletableFuture<Void> run(Context context) {
     return CompletableFuture.completedFuture(Bytes.EMPTY)
-        .thenComposeAsync(start -> move(context, start), SCANS);
+        .thenComposeAsync(start -> move(context, start), context.scans());
   }
 
   /// @param from the encoded key at which to continue
@@ -108,7 +102,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
               }
               return move(context, batch.getLast().key().encoded());
             },
-            SCANS);
+            context.scans());
   }
 
   private static boolean isCurrent(Snapshot state, BoundKey row) {

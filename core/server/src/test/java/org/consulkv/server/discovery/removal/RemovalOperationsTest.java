@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
@@ -101,7 +102,7 @@ class RemovalOperationsTest {
             new SeededRandomSource(1),
             server.blockingQueries(),
             node.time,
-            Thread::startVirtualThread,
+            ProcessResources.system(),
             limiter,
             new Capabilities().provide(Removals.class, removals));
     var meter = new CallerMeter(RequestLimit.NONE, server.load(), limiter);
