@@ -30,6 +30,7 @@ final class CheckComponents {
             SOURCES,
             engine.writes,
             state,
+            dependencies.log()::status,
             dependencies.clock(),
             timers,
             dependencies.context().observer());

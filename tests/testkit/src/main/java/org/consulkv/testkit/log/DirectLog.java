@@ -40,10 +40,24 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
 
   /// Gains or loses leadership and notifies the listeners.
   public synchronized void lead(boolean leads) {
-    leader = leads;
     if (leads) {
-      term++;
+      leadAfter(() -> {});
+    } else {
+      leader = false;
+      notifyListeners(false);
     }
+  }
+
+  /// Gains leadership, and runs an action before it notifies the listeners. A real log serves the
+  /// requests that have waited for a leader at that time.
+  public synchronized void leadAfter(Runnable action) {
+    leader = true;
+    term++;
+    action.run();
+    notifyListeners(true);
+  }
+
+  private void notifyListeners(boolean leads) {
     for (LeadershipListener listener : List.copyOf(listeners)) {
       listener.leads(leads);
     }

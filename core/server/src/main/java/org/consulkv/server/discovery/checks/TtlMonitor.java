@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -31,7 +32,12 @@ import org.slf4j.LoggerFactory;
 /// A round reads only the checks that have changed since the last one, and visits only the
 /// deadlines that are due. It runs after such a change and at the next deadline.
 ///
-/// Threading: [#start] and [#stop] are called one at a time; the rest by any thread.
+/// A new leader serves the requests that have waited for it before it starts this task. Those
+/// heartbeats must be remembered too: a presence request that is opened then supersedes the loss of
+/// an earlier one, which often follows within milliseconds.
+///
+/// Threading: [#start] and [#stop] are called one at a time; the rest by any thread. The lock
+/// guards `early`.
 public final class TtlMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
 
@@ -44,21 +50,30 @@ public final class TtlMonitor {
   private final List<CheckSource> sources;
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
+  private final Supplier<LogStatus> log;
   private final Clock clock;
   private final Timers timers;
   private final ServerObserver observer;
   private volatile @Nullable Term term;
 
+  /// Has the heartbeats between an election and [#start].
+  private @Nullable Term early;
+
+  /// The Raft term of `early`.
+  private long earlyTerm;
+
   public TtlMonitor(
       List<CheckSource> sources,
       CommandProposer writes,
       Supplier<Snapshot> state,
+      Supplier<LogStatus> log,
       Clock clock,
       Timers timers,
       ServerObserver observer) {
     this.sources = List.copyOf(sources);
     this.writes = writes;
     this.state = state;
+    this.log = log;
     this.clock = clock;
     this.timers = timers;
     this.observer = observer;
@@ -67,9 +82,31 @@ public final class TtlMonitor {
   /// Starts when this server becomes the leader.
   public void start() {
     stop();
-    Term started = new Term();
-    term = started;
+    Term started;
+    synchronized (this) {
+      started = beforeStart();
+      term = started;
+      early = null;
+    }
     started.task.start();
+  }
+
+  /// Returns the state that [#start] will continue with, if this server leads. Between two leaders
+  /// no deadline is kept, because the next one grants a full TTL.
+  private synchronized Term beforeStart() {
+    Term started = term;
+    if (started != null) {
+      return started;
+    }
+    LogStatus status = log.get();
+    if (!status.leads()) {
+      return new Term();
+    }
+    if (early == null || earlyTerm != status.term()) {
+      early = new Term();
+      earlyTerm = status.term();
+    }
+    return early;
   }
 
   public void stop() {
@@ -90,8 +127,7 @@ public final class TtlMonitor {
   ///
   /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
   public CompletableFuture<Void> heartbeat(LeaderCheck check, Beat beat, Context context) {
-    // Between two leaders no deadline is kept, because the next one grants a full TTL.
-    Term current = Objects.requireNonNullElseGet(term, Term::new);
+    Term current = Objects.requireNonNullElseGet(term, this::beforeStart);
     try {
       return current.deadlines.heartbeat(check, beat, context).thenAccept(_ -> {});
     } finally {

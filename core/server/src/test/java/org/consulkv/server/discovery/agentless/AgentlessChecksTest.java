@@ -219,6 +219,30 @@ class AgentlessChecksTest {
   }
 
   @Test
+  void aNewLeaderRemembersWhatItAcceptedBeforeItsTasksStarted() {
+    web.start("a", ZERO);
+    node.log.lead(false);
+    node.log.leadAfter(() -> web.send("a", Beat.of(PASSING, "")));
+    node.time.advance(ofSeconds(1));
+
+    web.send("a", Beat.loss("", ofSeconds(2)));
+
+    assertThat(web.status("a")).contains(PASSING);
+  }
+
+  @Test
+  void aNewLeaderForgetsWhatItAcceptedInAnEarlierTerm() {
+    web.start("a", ZERO);
+    node.log.lead(false);
+    node.log.leadAfter(() -> {
+      web.send("a", Beat.of(PASSING, ""));
+      node.time.advance(ofSeconds(9));
+      node.log.lead(true);
+    });
+    assertExpiresAfter(TTL);
+  }
+
+  @Test
   void refusesTheLossOfAnEarlierRegistration() {
     web.start("a", ZERO);
     var loss =
