@@ -49,6 +49,9 @@ public final class StateVersion {
   /// proposed. Since 2.2.0.
   public static final int MAINTENANCE_STOPS_REMOVAL = 4;
 
+  /// Servers accept attempts to change the maintenance mode of an agentless instance. Since 2.2.0.
+  public static final int RETRYABLE_MAINTENANCE = 4;
+
   /// A full activity log drops the rows of the names that take most of it. Since 2.2.0.
   public static final int FAIR_ACTIVITY = 4;
 

@@ -6,6 +6,7 @@ import org.consulkv.routing.router.RemoteOperation.Trait;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.codec.EncodedList;
 
@@ -19,22 +20,24 @@ public final class RemoteRegistry {
 
   private RemoteRegistry() {}
 
-  /// All writes may be repeated after a lost answer, so that a failover fails none of them.
+  /// Changes are retryable, so that a failover fails none of them. They are not idempotent: the
+  /// first copy of a repeated one could wait in a frozen server, and undo its client's later
+  /// changes.
   public static List<RemoteOperation<?, ?>> operations() {
     return List.of(
         RemoteOperation.action(AgentlessCalls.REGISTER)
             .accepting(MAX_REGISTRATION_BYTES, Permission.any(Resource.SERVICE, Access.WRITE))
             .auditedAs(_ -> "register")
-            .with(Trait.RETRYABLE, Trait.IDEMPOTENT)
+            .with(Trait.RETRYABLE)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.DEREGISTER)
             .accepting(MAX_REQUEST_BYTES)
             .auditedAs(_ -> "deregister")
-            .with(Trait.RETRYABLE, Trait.IDEMPOTENT)
+            .with(Trait.RETRYABLE)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.MAINTAIN)
             .accepting(MAX_REQUEST_BYTES)
-            .with(Trait.IDEMPOTENT)
+            .retryableSince(StateVersion.RETRYABLE_MAINTENANCE)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.HEARTBEAT)
             .accepting(MAX_REQUEST_BYTES)

@@ -283,21 +283,16 @@ public final class Cluster {
       CallOptions options,
       Fence fence,
       CompletableFuture<?> result) {
-    if (!declared.has(Trait.RETRYABLE) || isRemote(options)) {
+    if (!declared.has(Trait.RETRYABLE)
+        || isRemote(options)
+        || (declared.retryableSince != 0 && router.hasServerBefore(declared.retryableSince))) {
       return start(declared, operation, options, fence, null, result);
     }
     return retryable
         .begin(router.nanos())
         .thenCompose(write ->
-            retrying(write, receipt -> start(declared, operation, options, fence, receipt, result)))
-        .exceptionallyCompose(failure ->
-            declared.has(Trait.IDEMPOTENT)
-                    && LogErrors.translate(failure).kind() == ErrorKind.UNKNOWN_OUTCOME
-                // An error of the repetition, such as "not found", may be caused by the first
-                // write.
-                ? start(declared, operation, options, fence, null, result)
-                    .exceptionallyCompose(_ -> CompletableFuture.failedFuture(failure))
-                : CompletableFuture.failedFuture(failure));
+            retrying(
+                write, receipt -> start(declared, operation, options, fence, receipt, result)));
   }
 
   private static <T> CompletableFuture<T> retrying(

@@ -40,13 +40,17 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   Guard<O> guard = (_, _, _) -> {};
   @Nullable Permission beforeDecoding;
 
+  /// Zero if all servers that have the method know that it is retryable.
+  int retryableSince;
+
   /// A deviation from the default treatment of a call.
   public enum Trait {
     /// The audit log never records it.
     UNAUDITED,
     /// It does not count towards `limits.request_limits`.
     UNLIMITED,
-    /// It is no query, but may be repeated after a lost answer.
+    /// It is no query, but may be repeated after a lost answer. The first copy can still arrive
+    /// after the caller's later writes, so it must do no harm then.
     IDEMPOTENT,
     /// It is a `RetryableAction`, and is sent as a [RetryableWrite] if the cluster supports that.
     /// Servers of release 2.0 must not have its method, because they would ignore the attempt.
@@ -119,6 +123,13 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   public RemoteOperation<O, R> within(Duration limit) {
     timeout = limit;
     return this;
+  }
+
+  /// Adds [Trait#RETRYABLE] to a method that older servers have without it. They refuse attempts,
+  /// so none is sent until all servers support this state version.
+  public RemoteOperation<O, R> retryableSince(int stateVersion) {
+    retryableSince = stateVersion;
+    return with(Trait.RETRYABLE);
   }
 
   /// @param test whether a result takes so little work that network threads may encode it, and

@@ -8,9 +8,11 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -81,7 +83,12 @@ public final class Maintenance {
   ///
   /// @param serviceId empty for the node itself
   public record Switch(String node, String serviceId, boolean enable, String reason)
-      implements Action<Void> {
+      implements RetryableAction.WithoutResult {
+    @Override
+    public void requireSuccess(Outcome outcome) {
+      CatalogWrites.requireApplied(outcome);
+    }
+
     @Override
     public void validate() {
       if (node.isEmpty()) {
