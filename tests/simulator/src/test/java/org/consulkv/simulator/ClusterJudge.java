@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -59,9 +58,14 @@ final class ClusterJudge {
     long alive =
         node.process().flatMap(AgentProcess::agent).stream()
             .flatMap(agent -> agent.members(false).stream())
-            .filter(it -> it.status() == ALIVE)
+            .filter(it -> it.status() == ALIVE && isNode(it.name()))
             .count();
     return alive == cluster.nodes().size() ? "" : "sees " + alive + " members alive";
+  }
+
+  /// False for a guest.
+  private boolean isNode(String name) {
+    return cluster.nodes().stream().anyMatch(node -> node.name().equals(name));
   }
 
   /// As [#disagreement]. Each agent must also accept a write, and list all nodes as passing.
@@ -76,7 +80,13 @@ final class ClusterJudge {
     }
     Reply checks = operator.send(node, Request.get("/v1/health/state/passing"), TIMEOUT);
     return checks.isOk()
-            && Collections.frequency(checks.json().findValuesAsText("CheckID"), "serfHealth")
+            && checks
+                    .json()
+                    .valueStream()
+                    .filter(it ->
+                        it.path("CheckID").asText().equals("serfHealth")
+                            && isNode(it.path("Node").asText()))
+                    .count()
                 == cluster.nodes().size()
         ? ""
         : "lists the passing checks " + checks;

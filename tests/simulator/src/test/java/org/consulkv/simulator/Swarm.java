@@ -19,6 +19,8 @@ import org.consulkv.simulator.workload.Counters;
 import org.consulkv.simulator.workload.Locks;
 import org.consulkv.simulator.workload.Registers;
 import org.consulkv.simulator.workload.Workload;
+import org.consulkv.simulator.workload.discovery.Discovery;
+import org.consulkv.simulator.workload.discovery.NodeChurn;
 
 /// The cluster, the workloads and the faults of one simulation. Each seed leaves out some workloads
 /// and faults, because one that is always on hides the bugs that need its absence (Groce et al.,
@@ -28,7 +30,7 @@ import org.consulkv.simulator.workload.Workload;
 record Swarm(
     ClusterSettings cluster, List<Workload> workloads, List<Fault> faults, Duration faultTime) {
   static List<Workload> allWorkloads() {
-    return List.of(new Registers(), new Counters(), new Locks());
+    return List.of(new Registers(), new Counters(), new Locks(), new Discovery(), new NodeChurn());
   }
 
   static List<Fault> allFaults() {

@@ -51,6 +51,7 @@ public final class AgentProcess {
   private @Nullable SimulatedLog<Outcome> log;
   private @Nullable RunningAgent agent;
   private @Nullable HttpPort http;
+  private boolean isLeaving;
 
   AgentProcess(SimulatedCluster cluster, SimulatedProcess process, LoadedConfig config) {
     this.cluster = cluster;
@@ -89,6 +90,13 @@ public final class AgentProcess {
     return resources;
   }
 
+  /// Leaves the cluster and then exits, as after SIGINT. An agent that is starting exits at once.
+  public void leave() {
+    isLeaving = true;
+    agent()
+        .ifPresentOrElse(it -> process.spawn(() -> AsyncErrors.report(it.leave())), process::kill);
+  }
+
   private void run(LoadedConfig config) {
     AgentIdentity identity = AgentIdentity.acquire(config.config(), process.random());
     process.onExit(identity::close);
@@ -115,8 +123,10 @@ public final class AgentProcess {
     process.onExit(() -> started.server().ifPresent(cluster::noteRestores));
     AsyncErrors.whenDone(
         started.ended(),
-        (status, _) ->
-            process.world().check(false, "%s exits with status %d", process.name(), status));
+        (status, _) -> {
+          process.world().check(isLeaving, "%s exits with status %d", process.name(), status);
+          process.execute(process::kill);
+        });
     listen(started);
     started.awaitStart();
   }

@@ -1,5 +1,6 @@
 package org.consulkv.simulator.cluster;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,8 @@ public final class Node {
   private final boolean isServer;
   private final String id;
   private final String agentToken;
+  private final String name;
+  private final Path dataDirectory;
   private @Nullable LoadedConfig config;
   private @Nullable AgentProcess current;
   private int starts;
@@ -33,10 +36,23 @@ public final class Node {
     host = world.network().addHost(name);
     id = world.random().uuid().toString();
     agentToken = world.random().uuid().toString();
+    this.name = name;
+    dataDirectory = cluster.directory().resolve(name);
+  }
+
+  /// Creates a guest, whose data directory belongs to its ID.
+  Node(SimulatedCluster cluster, String name, String id, Host host, String agentToken) {
+    this.cluster = cluster;
+    this.name = name;
+    this.id = id;
+    this.host = host;
+    this.agentToken = agentToken;
+    isServer = false;
+    dataDirectory = cluster.directory().resolve(id);
   }
 
   public String name() {
-    return host.name();
+    return name;
   }
 
   public Host host() {
@@ -47,7 +63,7 @@ public final class Node {
     return isServer;
   }
 
-  String id() {
+  public String id() {
     return id;
   }
 
@@ -104,7 +120,7 @@ public final class Node {
                 name(),
                 id,
                 host.address().getHostAddress(),
-                cluster.directory().resolve(name()),
+                dataDirectory,
                 cluster.servers().stream()
                     .map(it -> '"' + it.host.address().getHostAddress() + '"')
                     .collect(Collectors.joining(", ")),

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final LogGroup logs;
   private final List<Node> nodes;
   private final Map<String, Node> byId = new HashMap<>();
+  private final List<Node> guests = new ArrayList<>();
   private long restoreIndex;
 
   /// Creates the nodes, and starts none.
@@ -98,6 +100,13 @@ public final class SimulatedCluster implements AutoCloseable {
     return nodes.subList(settings.servers(), nodes.size());
   }
 
+  /// Creates a client agent that a workload starts and ends itself. It is none of the [#nodes], so
+  /// faults and callers do not choose it. Guests with the same ID have the same data directory.
+  public Node addGuest(String name, String id, Host host, String agentToken) {
+    guests.add(new Node(this, name, id, host, agentToken));
+    return guests.getLast();
+  }
+
   /// The server that leads in the highest term, as far as it knows.
   public Optional<Node> leader() {
     return servers().stream()
@@ -137,6 +146,7 @@ public final class SimulatedCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.forEach(node -> node.host().cutPower());
+    guests.forEach(node -> node.host().cutPower());
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.toList().reversed()) {
         Files.delete(file);

@@ -26,6 +26,10 @@ public record Request(String method, String target, SortedMap<String, String> he
     return new Request("POST", target, new TreeMap<>(), Bytes.EMPTY);
   }
 
+  public static Request post(String target, String body) {
+    return new Request("POST", target, new TreeMap<>(), Bytes.utf8(body));
+  }
+
   public static Request delete(String target) {
     return new Request("DELETE", target, new TreeMap<>(), Bytes.EMPTY);
   }

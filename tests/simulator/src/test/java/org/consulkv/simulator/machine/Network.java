@@ -26,6 +26,9 @@ public final class Network {
   private final Set<Link> cut = new HashSet<>();
   private Quality quality = Quality.PERFECT;
 
+  /// When the last message that was late arrives.
+  private long lateUntilNanos;
+
   private record Link(Host from, Host to) {}
 
   /// The faults of all links that are not cut.
@@ -70,9 +73,17 @@ public final class Network {
 
   long latencyNanos(Host from, Host to) {
     long usual = MIN_LATENCY_NANOS + random.below(JITTER_NANOS);
-    return !from.equals(to) && random.chance(quality.delayRate())
-        ? usual + random.between(Duration.ofMillis(1), quality.maxDelay()).toNanos()
-        : usual;
+    if (from.equals(to) || !random.chance(quality.delayRate())) {
+      return usual;
+    }
+    long late = usual + random.between(Duration.ofMillis(1), quality.maxDelay()).toNanos();
+    lateUntilNanos = Math.max(lateUntilNanos, world.nowNanos() + late);
+    return late;
+  }
+
+  /// Whether no late message has been on its way since this time of the [World].
+  public boolean isPromptSince(long nanos) {
+    return lateUntilNanos <= nanos;
   }
 
   /// Sends a packet to whichever process listens on the port when it arrives.

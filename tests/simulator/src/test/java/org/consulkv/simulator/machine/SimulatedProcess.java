@@ -39,6 +39,8 @@ public final class SimulatedProcess implements Clock, Timers, Executor {
   private final Queue<Runnable> backlog = new ArrayDeque<>();
 
   private int pauses;
+  private long pausedNanos;
+  private long resumedNanos;
   private boolean isAlive = true;
 
   SimulatedProcess(Host host, String name) {
@@ -176,12 +178,15 @@ public final class SimulatedProcess implements Clock, Timers, Executor {
   /// Stops all threads for a time, as SIGSTOP or a garbage collection does. The kernel still
   /// accepts connections and data. Pauses may overlap.
   public void pause(Duration time) {
-    pauses++;
+    if (pauses++ == 0) {
+      pausedNanos = world().nowNanos();
+    }
     world().scheduler().after(time.toNanos(), this::resume);
   }
 
   private void resume() {
     pauses--;
+    resumedNanos = world().nowNanos();
     while (pauses == 0 && !backlog.isEmpty()) {
       world().currentProcess = name;
       backlog.remove().run();
@@ -190,6 +195,16 @@ public final class SimulatedProcess implements Clock, Timers, Executor {
 
   public boolean isPaused() {
     return pauses > 0;
+  }
+
+  /// Whether it has been paused without interruption since this time of the [World].
+  public boolean isPausedSince(long nanos) {
+    return isPaused() && pausedNanos <= nanos;
+  }
+
+  /// Whether it has had no pause since this time of the [World].
+  public boolean hasRunSince(long nanos) {
+    return !isPaused() && resumedNanos <= nanos;
   }
 
   public boolean isAlive() {
