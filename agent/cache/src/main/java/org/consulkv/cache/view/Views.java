@@ -153,7 +153,7 @@ public final class Views implements AutoCloseable {
             dependencies.timers(),
             dependencies.randomSource(),
             cluster.workers()::execute,
-            HeapShare.CACHE::bytes,
+            () -> dependencies.resources().memory().bytes(HeapShare.CACHE),
             config.cache(),
             metric -> counters.computeIfAbsent(metric, metrics::counter));
     var views = new Views(context, CachePolicy.of(config), new LocalOverlay(local));
