@@ -179,6 +179,14 @@ final class Backend {
       world.reached(Situation.PRESENCE_LOST_IN_OUTAGE);
     }
     caller.process().kill();
+    world.scheduler().after(Registration.HEARTBEAT_TTL.toNanos(), this::dropExpiredHeartbeats);
+  }
+
+  private void dropExpiredHeartbeats() {
+    if (!registration.hasOwner()
+        && unanswered.removeIf(it -> it.hasWaitedInAgent(Registration.HEARTBEAT_TTL))) {
+      world.reached(Situation.HEARTBEAT_EXPIRED_IN_PAUSED_AGENT);
+    }
   }
 
   /// Whether the cluster must know by now that this backend lives, or that it is dead.
@@ -225,11 +233,8 @@ final class Backend {
     };
   }
 
+  /// The bound starts again when a fault that has delayed the heartbeat has healed.
   private boolean isHarmless(SentRequest heartbeat) {
-    if (!registration.hasOwner() && heartbeat.hasWaitedInAgent(Registration.HEARTBEAT_TTL)) {
-      world.reached(Situation.HEARTBEAT_EXPIRED_IN_PAUSED_AGENT);
-      return true;
-    }
     return connectivity.isConnected(heartbeat.agent())
         && (registration.hasOwner()
             || caller.cluster().servers().stream().allMatch(connectivity::isConnected));

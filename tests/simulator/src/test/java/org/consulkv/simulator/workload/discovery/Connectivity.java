@@ -25,6 +25,9 @@ final class Connectivity {
   /// far shorter than the interval of full syncs, which would hide a lost change.
   static final Duration BOUND = Duration.ofSeconds(15);
 
+  /// The time for the leader to store a failure that its gossip has reported.
+  private static final Duration FAILURE_BOUND = Duration.ofSeconds(3);
+
   private static final Duration PROMPT = Duration.ofMillis(500);
   private static final Duration SAMPLE_LIFETIME = Duration.ofSeconds(2);
   private static final int ALIVE = 1;
@@ -84,12 +87,15 @@ final class Connectivity {
         : last;
   }
 
-  /// The situation of an agent during all of the last [#BOUND].
+  /// The situation of an agent once it has lasted long enough for the contract.
   Reporter of(Node node) {
     Period period = current(node);
-    return period != null && hasPassed(BOUND, period.firstNanos())
-        ? period.condition().reporter()
-        : Reporter.CUT_OFF;
+    if (period == null) {
+      return Reporter.CUT_OFF;
+    }
+    Reporter reporter = period.condition().reporter();
+    Duration needed = reporter == Reporter.FAILED ? FAILURE_BOUND : BOUND;
+    return hasPassed(needed, period.firstNanos()) ? reporter : Reporter.CUT_OFF;
   }
 
   boolean isConnected(Node node) {
