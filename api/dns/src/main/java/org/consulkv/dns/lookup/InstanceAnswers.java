@@ -115,7 +115,7 @@ final class InstanceAnswers {
       Optional<InetAddress> ip = AddressSelector.parse(address);
       if (ip.isEmpty()) {
         alias(address, question, ttl).ifPresent(names::add);
-      } else if (NodeAnswers.isAddressType(question.type())) {
+      } else if (takesAddresses(question.type())) {
         AddressSelector.record(question.name(), ttl, ip.get(), question.type())
             .map(RecordGroup::of)
             .ifPresent(addresses::add);
@@ -123,6 +123,11 @@ final class InstanceAnswers {
     }
     // A name may have either one alias or addresses.
     return addresses.isEmpty() ? names : addresses;
+  }
+
+  /// Services have no TXT records. Like Consul, such a query is answered with addresses.
+  private static boolean takesAddresses(int type) {
+    return NodeAnswers.isAddressType(type) || type == Type.TXT;
   }
 
   /// An instance whose address is the requested name has the address of its node, because an alias

@@ -119,7 +119,6 @@ class InstanceAnswersTest {
 
     assertThat(catalog.ask("web.service.consul", Type.AAAA)).containsExactly(SOA);
     assertThat(catalog.ask("web.service.consul", Type.MX)).containsExactly(SOA);
-    assertThat(catalog.ask("web.service.consul", Type.TXT)).containsExactly(SOA);
     assertThat(catalog.ask("web.service.consul", Type.ANY)).hasSize(1);
   }
 
@@ -161,6 +160,15 @@ class InstanceAnswersTest {
     catalog.instanceAt("a", "web", 80, "web.service.consul");
 
     assertThat(catalog.ask("web.service.consul", Type.SRV)).hasSizeLessThan(8);
+  }
+
+  @Test
+  void returnsAddressesForTxtQueries() {
+    catalog.node("c", "2001:db8::1").instance("a", "web", 80).instance("c", "web", 80);
+
+    assertThat(catalog.ask("web.service.consul", Type.TXT))
+        .containsExactly(
+            "web.service.consul. 0 A 10.0.0.1", "web.service.consul. 0 AAAA 2001:db8:0:0:0:0:0:1");
   }
 
   @Test
