@@ -89,15 +89,18 @@ final class ActivityChecker {
   }
 
   private void readNewRows() {
-    rows.addAll(read(servers.getFirst(), rows.size(), "&consistent"));
+    rows.addAll(read(servers.getFirst(), lastId(rows, 0), "&consistent"));
   }
 
-  /// IDs count the rows from 1.
-  private static List<JsonNode> read(Node server, int afterId, String consistency) {
+  private static long lastId(List<JsonNode> rows, long otherwise) {
+    return rows.isEmpty() ? otherwise : rows.getLast().path("ID").asLong();
+  }
+
+  private static List<JsonNode> read(Node server, long afterId, String consistency) {
     List<JsonNode> read = new ArrayList<>();
     JsonNode page;
     do {
-      page = get(server, "/v1/activity?after=" + (afterId + read.size()) + consistency);
+      page = get(server, "/v1/activity?after=" + lastId(read, afterId) + consistency);
       if (page.path("Gap").asBoolean()) {
         throw new AssertionError("the activity log has a gap after row " + afterId);
       }
@@ -106,8 +109,9 @@ final class ActivityChecker {
     return read;
   }
 
-  private void compareCopy(Node server, int afterId, List<String> violations) {
-    List<JsonNode> expected = rows.subList(afterId, rows.size());
+  private void compareCopy(Node server, int compared, List<String> violations) {
+    long afterId = lastId(rows.subList(0, compared), 0);
+    List<JsonNode> expected = rows.subList(compared, rows.size());
     Await.until(
         TimeLimits.HANG,
         () -> read(server, afterId, "&stale").size() >= expected.size(),
