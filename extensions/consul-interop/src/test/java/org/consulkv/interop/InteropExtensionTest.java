@@ -26,7 +26,7 @@ import org.consulkv.ports.SystemTimers;
 import org.consulkv.rpc.ForeignProtocol;
 import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.RunningAgent;
-import org.consulkv.runtime.server.AgentDrivers;
+import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
 import org.consulkv.state.Outcome;

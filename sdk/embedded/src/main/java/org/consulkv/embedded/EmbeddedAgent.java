@@ -46,7 +46,7 @@ import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
 import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.RunningAgent;
-import org.consulkv.runtime.server.AgentDrivers;
+import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.UnusableStateException;

@@ -1,4 +1,4 @@
-package org.consulkv.runtime.server;
+package org.consulkv.runtime.driver;
 
 import java.io.IOException;
 import java.util.function.Consumer;

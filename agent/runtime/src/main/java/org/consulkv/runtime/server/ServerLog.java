@@ -33,6 +33,7 @@ import org.consulkv.runtime.bootstrap.ClusterRpc;
 import org.consulkv.runtime.bootstrap.ClusterStateFile;
 import org.consulkv.runtime.bootstrap.PeersFile;
 import org.consulkv.runtime.bootstrap.RecoveryDetector;
+import org.consulkv.runtime.driver.LogFactory;
 import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.state.Outcome;
 

@@ -34,6 +34,7 @@ import org.consulkv.runtime.bootstrap.BootstrapVote;
 import org.consulkv.runtime.bootstrap.ClusterBootstrap;
 import org.consulkv.runtime.bootstrap.ClusterRpc;
 import org.consulkv.runtime.bootstrap.ServerBootstrapState;
+import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.self.NodeRegistration;
 import org.consulkv.runtime.snapshot.ScheduledSnapshots;
@@ -139,7 +140,7 @@ public record ServerNode(
             config,
             reloadable,
             dependencies,
-            drivers.log(),
+            drivers.log().get(),
             instrumentedStore,
             fatal,
             servers,

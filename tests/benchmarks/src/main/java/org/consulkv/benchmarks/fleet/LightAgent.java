@@ -23,7 +23,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.runtime.RunningAgent;
-import org.consulkv.runtime.server.AgentDrivers;
+import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.view.CurrentView;

@@ -26,7 +26,7 @@ import org.consulkv.ports.StateMachine;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.runtime.RunningAgent;
-import org.consulkv.runtime.server.AgentDrivers;
+import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.simulator.driver.SimulatedAgentNetwork;
 import org.consulkv.simulator.driver.SimulatedProbers;
 import org.consulkv.simulator.http.HttpPort;
@@ -115,7 +115,7 @@ public final class AgentProcess {
     var drivers =
         new AgentDrivers(
             new SimulatedAgentNetwork(process, cluster.calls()),
-            (settings, machine, _, _, methods, _) -> startLog(settings, machine, methods),
+            () -> (settings, machine, _, _, methods, _) -> startLog(settings, machine, methods),
             (_, _, _) -> new SimulatedProbers(process),
             new CallWorkers(process, process));
     RunningAgent started = RunningAgent.startEmbedded(config, dependencies, List.of(), drivers);
