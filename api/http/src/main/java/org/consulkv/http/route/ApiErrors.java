@@ -76,7 +76,7 @@ public final class ApiErrors {
       case TOO_MANY_REQUESTS -> 429;
       case EXCLUDED -> 501;
       case OVERLOADED, UNREACHABLE -> 503;
-      case NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
+      case NO_SERVER, NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
     };
   }
 }

@@ -21,6 +21,8 @@ public enum ErrorKind {
   OVERLOADED,
   /// The agent that has to make the change does not answer.
   UNREACHABLE,
+  /// No server of the datacenter could be reached; nothing was changed.
+  NO_SERVER,
   /// There is no leader; nothing was changed.
   NO_LEADER,
   /// A server's disk or memory is full: writes are refused, reads still work.
