@@ -2,13 +2,19 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +96,35 @@ class DegradedFollowerTest {
       assertThat(client.answer().status()).isEqualTo(404);
       assertThat(client.get("/v1/kv/a?stale&index=1&raw").answer().text()).isEqualTo("v");
     }
+  }
+
+  @Test
+  void repeatsNoChangeOfAStreamWhoseWaitMovesToTheLeader() throws IOException {
+    var image = new ByteArrayOutputStream();
+    agents.leader.server.store().capture().writeTo(image);
+    agents.following.store().restore(new ByteArrayInputStream(image.toByteArray()));
+    try (var stream =
+        new StreamClient(agents.toFollower(), "/v1/kv/s/?recurse&stale", StreamClient.NDJSON)) {
+      assertThat(stream.nextState()).isEmpty();
+      Await.until(() -> agents.following.blockingQueries().parked() == 1);
+      putOnBothServers("s/first");
+      assertThat(stream.next("put").path("Key").asText()).isEqualTo("s/first");
+
+      agents.following.replica().recordRelayed(Long.MAX_VALUE);
+      agents.log.fallBehind();
+      agents.following.blockingQueries().expireAll();
+      Await.until(() -> !agents.network.calls().isEmpty());
+      putOnBothServers("s/second");
+
+      assertThat(stream.next("put").path("Key").asText()).isEqualTo("s/second");
+    }
+  }
+
+  private void putOnBothServers(String key) {
+    List<Bytes> command =
+        List.of(CommandCodec.encode(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0)));
+    agents.leader.server.store().apply(command);
+    agents.following.store().apply(command);
   }
 
   @Test

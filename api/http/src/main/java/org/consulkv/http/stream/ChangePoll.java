@@ -41,6 +41,9 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
 
   static final Response.HeaderName LAST_ID = Response.HeaderName.of(LAST_ID_NAME);
 
+  /// Marks a response that follows the events which its poll has written directly.
+  static final Response.HeaderName CONTINUED = Response.HeaderName.of("X-Consul-Stream-Continued");
+
   private final ChangeFeeds feeds;
 
   private final ApiRequest request;
@@ -49,6 +52,7 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   private final EventFormat format;
   private final @Nullable ChangeStream localStream;
   private ChangeId after;
+  private boolean hasWrittenDirectly;
 
   /// The permissions with which the poll waits.
   private Caller caller;
@@ -125,10 +129,12 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   }
 
   private Response head(ChangeId end) {
-    return request
-        .reply(200)
-        .header(Response.CONTENT_TYPE, format.mediaType())
-        .header(LAST_ID, end.text());
+    Response head =
+        request
+            .reply(200)
+            .header(Response.CONTENT_TYPE, format.mediaType())
+            .header(LAST_ID, end.text());
+    return hasWrittenDirectly ? head.header(CONTINUED, "true") : head;
   }
 
   private void respond(ChangeSet found, long stateMark) {
@@ -153,7 +159,9 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
     }
     after = batch.end();
     byte[] events = batch.events().shared();
-    if (localStream == null || !localStream.offer(events, batch.endText())) {
+    if (localStream != null && localStream.offer(events, batch.endText())) {
+      hasWrittenDirectly = true;
+    } else {
       stopWaiting();
       request.send(head(batch.end()).body(events));
     }

@@ -77,6 +77,14 @@ final class ChangeStream extends EventStream {
 
   @Override
   void deliver(Response reply) {
+    if (hasMovedSincePoll() && reply.headerValue(ChangePoll.CONTINUED).isEmpty()) {
+      // The gateway has forwarded the poll after an offer. Its target names the earlier position,
+      // so
+      // the response repeats events.
+      reply.release();
+      poll(true);
+      return;
+    }
     position = reply.headerValue(ChangePoll.LAST_ID);
     wasCostly = !reply.headerValue(COSTLY).isEmpty();
     passOn(reply);

@@ -143,10 +143,14 @@ public abstract sealed class EventStream implements PendingResponse
     }
   }
 
+  final boolean hasMovedSincePoll() {
+    return !position.equals(polledPosition);
+  }
+
   /// Waits for the next change as soon as the client can take more events.
   final void proceed() {
     long pauseNanos =
-        position.equals(polledPosition) || pausesAfterChanges()
+        !hasMovedSincePoll() || pausesAfterChanges()
             ? earliestRepeatNanos - request.api().clock().nanos()
             : 0;
     output().whenWritable(() -> pollAfter(pauseNanos, true));
