@@ -21,6 +21,9 @@ import org.consulkv.simulator.workload.Registers;
 import org.consulkv.simulator.workload.Workload;
 import org.consulkv.simulator.workload.discovery.Discovery;
 import org.consulkv.simulator.workload.discovery.NodeChurn;
+import org.consulkv.simulator.workload.watch.ActivityWatches;
+import org.consulkv.simulator.workload.watch.Revocations;
+import org.consulkv.simulator.workload.watch.Watches;
 
 /// The cluster, the workloads and the faults of one simulation. Each seed leaves out some workloads
 /// and faults, because one that is always on hides the bugs that need its absence (Groce et al.,
@@ -30,7 +33,15 @@ import org.consulkv.simulator.workload.discovery.NodeChurn;
 record Swarm(
     ClusterSettings cluster, List<Workload> workloads, List<Fault> faults, Duration faultTime) {
   static List<Workload> allWorkloads() {
-    return List.of(new Registers(), new Counters(), new Locks(), new Discovery(), new NodeChurn());
+    return List.of(
+        new Registers(),
+        new Counters(),
+        new Locks(),
+        new Discovery(),
+        new NodeChurn(),
+        new Watches(),
+        new ActivityWatches(),
+        new Revocations());
   }
 
   static List<Fault> allFaults() {

@@ -104,6 +104,9 @@ final class CallHandler {
   private void reply(Runnable delivery) {
     SimulatedProcess process = socket.process();
     Calls.ReplyFaults faults = calls.replyFaults();
+    if (!faults.equals(Calls.ReplyFaults.NONE)) {
+      process.world().network().disturb(faults.maxDelay());
+    }
     if (process.random().chance(faults.lossRate())) {
       socket.reset();
       process.execute(this::cancelAll);

@@ -58,10 +58,15 @@ public record Reply(int status, String headerLines, Bytes body) {
   }
 
   public JsonNode json() {
+    return json(text());
+  }
+
+  /// Parses a body, or an event of a stream.
+  public static JsonNode json(String text) {
     try {
-      return JSON.readTree(body.shared());
+      return JSON.readTree(text);
     } catch (IOException e) {
-      throw new UncheckedIOException("no JSON: " + this, e);
+      throw new UncheckedIOException("no JSON: " + excerpt(Bytes.utf8(text)), e);
     }
   }
 

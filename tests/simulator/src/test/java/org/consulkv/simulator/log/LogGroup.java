@@ -6,6 +6,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogStatus.Peer;
@@ -24,6 +26,7 @@ public final class LogGroup {
   private final LogEvent.Listener listener;
   private final Map<String, Disk> disks = new HashMap<>();
   private final Map<String, SimulatedLog<?>> running = new HashMap<>();
+  private final List<ObjLongConsumer<Bytes>> commitObservers = new ArrayList<>();
 
   /// Entries whose proposal has failed, and whose fate is open.
   private final List<Abandoned> abandoned = new ArrayList<>();
@@ -66,6 +69,19 @@ public final class LogGroup {
   /// [LogStatus#appliedIndex] equals it.
   public long committedEntries() {
     return committed.index + 1;
+  }
+
+  /// Passes each command to the observer when it is committed, with the term of its entry. It
+  /// starts with those that are committed already.
+  public void observeCommits(ObjLongConsumer<Bytes> observer) {
+    commitObservers.add(observer);
+    report(committed.after(-1), observer);
+  }
+
+  private static void report(List<Entry> entries, ObjLongConsumer<Bytes> observer) {
+    for (Entry entry : entries) {
+      entry.commands.forEach(command -> observer.accept(command, entry.term));
+    }
   }
 
   void stopped(String id) {
@@ -125,6 +141,7 @@ public final class LogGroup {
       if (committed.index >= 0 && !entry.peers.equals(committed.peers)) {
         report(id, LogEvent.MEMBERS_CHANGED);
       }
+      commitObservers.forEach(observer -> report(entry.after(committed.index), observer));
       committed = entry;
       reportAbandoned();
     }

@@ -25,6 +25,7 @@ public final class Network {
   private final Map<InetAddress, Host> hosts = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
   private Quality quality = Quality.PERFECT;
+  private long disturbedUntilNanos;
 
   /// When the last message that was late arrives.
   private long lateUntilNanos;
@@ -63,7 +64,18 @@ public final class Network {
   }
 
   public void setQuality(Quality changed) {
+    disturb(quality.maxDelay());
     quality = changed;
+  }
+
+  /// Reports that a message on a working link was lost, or may be late by this time.
+  public void disturb(Duration delay) {
+    disturbedUntilNanos = Math.max(disturbedUntilNanos, world.nowNanos() + delay.toNanos());
+  }
+
+  /// Whether links that are not cut lose or delay messages, or a late one may still be on its way.
+  public boolean isDisturbed() {
+    return !quality.equals(Quality.PERFECT) || world.nowNanos() < disturbedUntilNanos;
   }
 
   /// Whether packets in this direction can arrive.

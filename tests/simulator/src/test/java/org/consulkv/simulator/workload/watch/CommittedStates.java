@@ -1,0 +1,94 @@
+package org.consulkv.simulator.workload.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.consulkv.ports.Invariant;
+import org.consulkv.server.Server;
+import org.consulkv.simulator.cluster.Node;
+import org.consulkv.simulator.cluster.SimulatedCluster;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.store.Store;
+
+/// Every state that the cluster has committed, with the time of its commit. A store outside the
+/// cluster applies the log, so no server is ever ahead of it.
+///
+/// States are named by their index, which counts commands and continues across a restore.
+///
+/// Threading: confined to the simulation's thread.
+final class CommittedStates {
+  private final List<Snapshot> states = new ArrayList<>();
+
+  /// The index of the latest state at each time of a commit.
+  private final NavigableMap<Long, Long> byTime = new TreeMap<>();
+
+  private final SimulatedCluster cluster;
+  private long applied;
+
+  CommittedStates(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    var store = new Store();
+    states.add(store.snapshot());
+    cluster
+        .logs()
+        .observeCommits((command, term) -> {
+          noteApplied();
+          store.enterTerm(term);
+          var _ = store.apply(List.of(command));
+          Snapshot state = store.snapshot();
+          if (state.index() > latest()) {
+            states.add(state);
+            Invariant.check(state.index() == latest(), "state %d skips an index", state.index());
+            byTime.put(cluster.world().nowNanos(), state.index());
+          }
+        });
+  }
+
+  long latest() {
+    return states.size() - 1L;
+  }
+
+  /// The index of the latest state that a server is known to have had. Later writes cannot have
+  /// been acknowledged, unless their server has crashed since.
+  long latestApplied() {
+    noteApplied();
+    return applied;
+  }
+
+  /// The index of the oldest state among the servers that consider themselves the leader; the
+  /// latest index if there is none.
+  long oldestOfLeaders() {
+    return cluster.servers().stream()
+        .flatMap(node -> node.server().stream())
+        .filter(Server::leads)
+        .mapToLong(server -> server.replica().index())
+        .min()
+        .orElse(latest());
+  }
+
+  private void noteApplied() {
+    for (Node node : cluster.servers()) {
+      applied = Math.max(applied, node.server().map(it -> it.replica().index()).orElse(0L));
+    }
+  }
+
+  /// The index of the state that was the latest at this time.
+  long latestAt(long nanos) {
+    Map.Entry<Long, Long> commit = byTime.floorEntry(nanos);
+    return commit == null ? 0 : commit.getValue();
+  }
+
+  Snapshot get(long index) {
+    return states.get(Math.toIntExact(index));
+  }
+
+  /// The index of the earliest state from `least` on that passes the test.
+  OptionalLong first(long least, Predicate<Snapshot> test) {
+    return LongStream.rangeClosed(least, latest()).filter(it -> test.test(get(it))).findFirst();
+  }
+}
