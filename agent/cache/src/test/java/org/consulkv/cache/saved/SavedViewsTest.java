@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consulkv.cache.view.Demand;
-import org.consulkv.cache.view.SimulatedServers;
+import org.consulkv.cache.view.FakeServers;
 import org.consulkv.cache.view.ViewAnswer;
 import org.consulkv.cache.view.Views;
 import org.consulkv.cache.view.Writes;
@@ -44,7 +44,7 @@ class SavedViewsTest {
   private static final Demand STALE =
       new Demand(Demand.Level.STALE, QueryOptions.ANY_AGE, false, Duration.ofSeconds(1));
 
-  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private final FakeServers servers = new FakeServers();
   @TempDir Path folder;
 
   @BeforeEach
@@ -61,7 +61,7 @@ class SavedViewsTest {
   /// One process of an agent.
   private final class Run {
     final Views views =
-        servers.newAgent(1, 1 << 20, SimulatedServers.policy(Duration.ofDays(1)), _ -> {});
+        servers.newAgent(1, 1 << 20, FakeServers.policy(Duration.ofDays(1)), _ -> {});
     final SavedViews saved;
 
     Run(String nodeId, String... prefixes) {
@@ -104,7 +104,7 @@ class SavedViewsTest {
   }
 
   private void outage() {
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
   }
 
   private static KeySubject key(String name, boolean isPrefix) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// The real threads of a simulated agent: four, of which each can also serve as an event loop.
+/// The real threads of an agent: four, of which each can also serve as an event loop.
 ///
 /// Threading: thread-safe.
 final class AgentThreads implements Executor, AutoCloseable {

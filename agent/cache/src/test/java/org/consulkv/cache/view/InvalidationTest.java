@@ -45,9 +45,9 @@ class InvalidationTest {
   private static final ServiceSubject WEB = new ServiceSubject("web");
   private static final KeySubject OTHER = new KeySubject(Key.of("other"), false);
 
-  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private final FakeServers servers = new FakeServers();
   private final Views views =
-      servers.newAgent(1, 1 << 20, SimulatedServers.policy(Duration.ofHours(1)), _ -> {});
+      servers.newAgent(1, 1 << 20, FakeServers.policy(Duration.ofHours(1)), _ -> {});
 
   @BeforeEach
   void register() {
@@ -83,7 +83,7 @@ class InvalidationTest {
   }
 
   private boolean answersInAnOutage(Subject<?> subject, String token) {
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
     return Stream.of(Level.STALE, Level.CACHED)
         .anyMatch(level -> ask(subject, token, level).state() == Future.State.SUCCESS);
   }
@@ -222,14 +222,14 @@ class InvalidationTest {
   @ParameterizedTest
   @MethodSource("removalsOfAKey")
   void aServerThatIsBehindUndoesNoInvalidation(Command command) {
-    SimulatedServers.Member behind = servers.members.getFirst();
+    FakeServers.Member behind = servers.members.getFirst();
     behind.loseLeader();
     behind.cutOff();
     servers.commit(command);
     servers.time.advance(Duration.ofSeconds(1));
     var _ = ask(WEB, TOKEN, Level.STALE);
     behind.isReachable = true;
-    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    servers.members.stream().skip(1).forEach(FakeServers.Member::cutOff);
 
     var _ = ask(OTHER, TOKEN, Level.STALE);
     var _ = ask(OTHER, TOKEN, Level.STALE);
@@ -282,8 +282,8 @@ class InvalidationTest {
   }
 
   private void readFromDivergedServer(Level level) {
-    SimulatedServers.Member diverged = servers.members.getFirst();
-    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    FakeServers.Member diverged = servers.members.getFirst();
+    servers.members.stream().skip(1).forEach(FakeServers.Member::cutOff);
     diverged.replaceNextCommandBy(Writes.instance("n2", "wrong", "web", Check.PASSING));
     servers.commit(Writes.instance("n2", "right", "web", Check.PASSING));
     diverged.findLeader();

@@ -33,9 +33,9 @@ class PartialFailuresTest {
       new QueryOperations.Execute("q", new ExecuteOptions(0, false, "", "", ""));
   private static final String TOKEN = Writes.secret(0);
 
-  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private final FakeServers servers = new FakeServers();
   private final Views views =
-      servers.newAgent(1, 1 << 20, SimulatedServers.policy(Duration.ofHours(1)), _ -> {});
+      servers.newAgent(1, 1 << 20, FakeServers.policy(Duration.ofHours(1)), _ -> {});
 
   PartialFailuresTest() {
     views.context().cluster().add(QueryFailover.OPERATIONS);
@@ -114,7 +114,7 @@ class PartialFailuresTest {
     View<KvEntry> view = ask(KEY, Level.STALE).value();
     views.subscription(KEY, "", TOKEN).close();
     Cluster cluster = views.context().cluster();
-    SimulatedServers.Member usual = servers.members.get(servers.lastCalled);
+    FakeServers.Member usual = servers.members.get(servers.lastCalled);
     usual.isReachable = false;
     var executed = cluster.execute(QUERY, CallOptions.of(TOKEN, QueryOptions.STALE));
     pass(10);
@@ -145,7 +145,7 @@ class PartialFailuresTest {
   @Test
   void staleAnswersEndSoonAfterAnOutageWithoutFurtherReads() {
     assertThat(staleValue()).isEqualTo("old");
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
     var _ = views.context().cluster().execute(QUERY, CallOptions.of(TOKEN).withoutHolding());
     pass(4);
     servers.heal();
@@ -158,7 +158,7 @@ class PartialFailuresTest {
   @Test
   void aNewViewIsNotOlderThanAnEarlierAnswer() {
     assertThat(staleValue()).isEqualTo("old");
-    SimulatedServers.Member first = servers.members.get(servers.lastCalled);
+    FakeServers.Member first = servers.members.get(servers.lastCalled);
     servers.members.stream().filter(it -> !it.equals(first)).forEach(it -> it.lags = true);
     put("new");
     assertThat(staleValue()).isEqualTo("new");
@@ -176,7 +176,7 @@ class PartialFailuresTest {
     var _ = views.context().cluster().execute(QUERY, CallOptions.of(TOKEN));
     pass(1);
     long seenIndex = servers.states.getLast().index();
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
     var read = new RecordedRead<View<KvEntry>>(servers.executor, _ -> {});
 
     new ViewReads(views, servers.executor, Account.ofSlots(1 << 30))
@@ -196,7 +196,7 @@ class PartialFailuresTest {
   @Test
   void aMissingPreparedQueryIsNoAnswerInAnOutage() {
     assertThat(ask(QUERY, Level.CACHED).value().isEmpty()).isTrue();
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
 
     var answer = views.get(QUERY, "", TOKEN, demand(Level.CACHED));
     pass(10);

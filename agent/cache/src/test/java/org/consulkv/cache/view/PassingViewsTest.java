@@ -28,9 +28,9 @@ class PassingViewsTest {
   private static final KeySubject POOL = new KeySubject(Key.of("pool/"), true, true);
   private static final CurrentView<KvEntry> READ = new CurrentView<>(POOL);
 
-  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private final FakeServers servers = new FakeServers();
   private final Views views =
-      servers.newAgent(1, 1 << 24, SimulatedServers.policy(Duration.ofHours(1)), _ -> {});
+      servers.newAgent(1, 1 << 24, FakeServers.policy(Duration.ofHours(1)), _ -> {});
   private final ViewReads reads = new ViewReads(views, servers.executor, Account.ofSlots(1 << 30));
 
   @BeforeEach

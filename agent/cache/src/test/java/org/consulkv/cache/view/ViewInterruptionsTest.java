@@ -28,7 +28,7 @@ class ViewInterruptionsTest {
   private static final String TOKEN = Writes.secret(0);
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private final FakeServers servers = new FakeServers();
   private Views views = agent();
 
   private Views agent() {
@@ -81,7 +81,7 @@ class ViewInterruptionsTest {
     createTokenAndKeys();
     assertThat(ask(KEYS, Level.LINEARIZABLE)).isCompleted();
 
-    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    servers.members.stream().skip(1).forEach(FakeServers.Member::cutOff);
     pass(10);
 
     for (int i = 0; i < 10; i++) {
@@ -98,7 +98,7 @@ class ViewInterruptionsTest {
     pass(1);
     assertThat(ask(OTHER, Level.STALE)).isCompletedExceptionally();
 
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
 
     assertThat(ask(KEYS, Level.STALE)).isCompletedExceptionally();
   }
@@ -108,7 +108,7 @@ class ViewInterruptionsTest {
     servers.members.getFirst().loseLeader();
     createTokenAndKeys();
     assertThat(ask(KEYS, Level.LINEARIZABLE)).isCompleted();
-    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    servers.members.stream().skip(1).forEach(FakeServers.Member::cutOff);
     pass(10);
 
     assertThat(ask(OTHER, Level.STALE)).isCompletedExceptionally();

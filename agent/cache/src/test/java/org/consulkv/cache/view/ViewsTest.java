@@ -44,7 +44,7 @@ class ViewsTest {
   private static final String TOKEN = Writes.secret(0);
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private final FakeServers servers = new FakeServers();
   private Views views =
       agent(1 << 24, new CachePolicy(HOUR, QueryOptions.ANY_AGE, QueryOptions.ANY_AGE));
   private long resets;
@@ -110,7 +110,7 @@ class ViewsTest {
   }
 
   private void outage() {
-    servers.members.forEach(SimulatedServers.Member::cutOff);
+    servers.members.forEach(FakeServers.Member::cutOff);
     pass(10);
   }
 
@@ -274,7 +274,7 @@ class ViewsTest {
 
   @Test
   void aTokenDisplacesNeitherTheViewsOfDnsNorThoseOfAModestToken() {
-    views = agent(1 << 20, SimulatedServers.policy(HOUR));
+    views = agent(1 << 20, FakeServers.policy(HOUR));
     servers.commit(new AclCommand.Create(Writes.policy(1, Writes.EVERYTHING)));
     servers.commit(Writes.token(1, null));
     servers.commit(Writes.put("for-dns", "x".repeat(200_000)));
@@ -317,7 +317,7 @@ class ViewsTest {
     follow();
     long whole = servers.answeredBytes;
     outage();
-    servers.members.forEach(SimulatedServers.Member::restart);
+    servers.members.forEach(FakeServers.Member::restart);
     servers.heal();
     pass(30);
     servers.commit(new CatalogCommand.Deregister("n1", "", ""));
@@ -359,7 +359,7 @@ class ViewsTest {
 
   @Test
   void leavesAServerThatHasLostItsLeader() {
-    for (SimulatedServers.Member member : servers.members) {
+    for (FakeServers.Member member : servers.members) {
       int instances = ask(Level.FOLLOWED).join().value().rows().size();
       member.loseLeader();
       servers.commit(Writes.instance("new" + instances, "web", "web", Check.PASSING));
@@ -375,7 +375,7 @@ class ViewsTest {
   void asksServersWithoutALeaderOnlyForStaleReaders() {
     RecordedRead<?> waiting = watch(reads(), Level.LINEARIZABLE, Long.MAX_VALUE);
     pass(1);
-    servers.members.forEach(SimulatedServers.Member::loseLeader);
+    servers.members.forEach(FakeServers.Member::loseLeader);
     pass(10);
 
     assertThat(waiting.isForwarded).isTrue();
@@ -388,9 +388,9 @@ class ViewsTest {
   @Test
   void forwardsADefaultQueryAtOnceInsteadOfWaitingTwiceForALeader() {
     follow();
-    servers.members.forEach(SimulatedServers.Member::loseLeader);
+    servers.members.forEach(FakeServers.Member::loseLeader);
     pass(10);
-    servers.members.forEach(SimulatedServers.Member::holdBarriers);
+    servers.members.forEach(FakeServers.Member::holdBarriers);
 
     RecordedRead<?> read = watch(reads(), Level.LINEARIZABLE, 1);
     servers.time.advance(Duration.ofMillis(100));
@@ -401,10 +401,10 @@ class ViewsTest {
   @Test
   void correctsTheViewOfAServerThatHasLostItsLeader() {
     servers.overlay = ViewsTest::withoutFirst;
-    views = agent(1 << 24, SimulatedServers.policy(HOUR));
+    views = agent(1 << 24, FakeServers.policy(HOUR));
     assertThat(ask(Level.STALE).join().value().rows()).hasSize(100);
 
-    servers.members.forEach(SimulatedServers.Member::loseLeader);
+    servers.members.forEach(FakeServers.Member::loseLeader);
     pass(10);
 
     assertThat(ask(Level.STALE).join().value().rows()).hasSize(99);
@@ -430,7 +430,7 @@ class ViewsTest {
     pass(10);
     var _ = ask(Level.FOLLOWED);
     pass(10);
-    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    servers.members.stream().skip(1).forEach(FakeServers.Member::cutOff);
     pass(10);
     servers.members.getFirst().holdBarriers();
 

@@ -17,9 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,13 +64,16 @@ import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 
-/// Three real servers that apply one list of commands, each at its own pace, and the network
-/// between them and a client agent. Everything runs in virtual time, and on the test's thread
-/// unless the agent gets [#threads].
+/// A fake cluster for examples of views: three servers that apply one list of commands, and fail as
+/// the test says. Everything runs in virtual time, and on the test's thread unless the agent gets
+/// [#threads]. Random faults of a whole cluster belong in `tests/simulator`.
 @SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
-public final class SimulatedServers implements RpcClient, ServerDirectory {
+public final class FakeServers implements RpcClient, ServerDirectory {
   /// The time after which a connection without heartbeats is closed.
-  static final Duration HEARTBEATS = Duration.ofSeconds(3);
+  private static final Duration HEARTBEATS = Duration.ofSeconds(3);
+
+  /// The delay of each message, and of each command on its way to a server.
+  private static final Duration DELAY = Duration.ofMillis(1);
 
   /// The server of every other datacenter. It never answers.
   private static final InetSocketAddress FAR = InetSocketAddress.createUnresolved("far", 8300);
@@ -82,7 +83,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
   public final List<Member> members = new ArrayList<>();
 
   /// The state after each committed command; the first is the empty one.
-  final List<Snapshot> states = new CopyOnWriteArrayList<>();
+  final List<Snapshot> states = new ArrayList<>();
 
   /// Runs the timers, workers and replies of agents; null for the test's thread.
   @Nullable AgentThreads threads;
@@ -104,11 +105,8 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
 
   private final Store committed = new Store();
   private final List<Bytes> log = new ArrayList<>();
-  private final Supplier<Duration> delay;
 
-  /// @param delay of each message, and of each command on its way to a server
-  public SimulatedServers(Supplier<Duration> delay) {
-    this.delay = delay;
+  public FakeServers() {
     states.add(committed.snapshot());
     Stream.of("a", "b", "c").forEach(name -> members.add(new Member(name)));
   }
@@ -120,7 +118,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
     int length = log.size();
     members.stream()
         .filter(member -> !member.lags)
-        .forEach(member -> time.after(delay.get(), () -> member.applyUpTo(length)));
+        .forEach(member -> time.after(DELAY, () -> member.applyUpTo(length)));
   }
 
   /// Restores a snapshot of this earlier state.
@@ -242,7 +240,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
               throw new LogException(LogException.Reason.NO_LEADER, "the leader was lost");
             }
           },
-          task -> time.after(delay.get(), task));
+          task -> time.after(DELAY, task));
     }
 
     private void applyUpTo(int length) {
@@ -310,7 +308,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
       }
       open.add(call);
       AsyncErrors.whenDone(call, (_, _) -> open.remove(call));
-      time.after(delay.get(), () -> receive(method, request, call));
+      time.after(DELAY, () -> receive(method, request, call));
     }
 
     private void receive(String method, Bytes request, CompletableFuture<Bytes> call) {
@@ -322,7 +320,7 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
       AsyncErrors.whenDone(call, (_, _) -> onTestThread(() -> answer.cancel(false)));
       AsyncErrors.whenDone(
           answer,
-          (bytes, failure) -> agentTimers().after(delay.get(), () -> reply(call, bytes, failure)));
+          (bytes, failure) -> agentTimers().after(DELAY, () -> reply(call, bytes, failure)));
     }
 
     private void reply(CompletableFuture<Bytes> call, @Nullable Bytes answer, Throwable failure) {
