@@ -85,6 +85,7 @@ nav:
           - Security reference: reference/security.md
       - APIs:
           - HTTP API (OpenAPI): reference/openapi.md
+          - HTTP errors: reference/errors.md
           - Key-value API: reference/kv.md
           - Stream API: reference/streams.md
           - Discovery guarantees: reference/discovery.md

@@ -25,6 +25,7 @@ import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.http.security.audit.AuditLog;
 import org.consulkv.http.ui.UiFiles;
 import org.consulkv.routing.acl.Authenticator;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///
@@ -73,7 +74,7 @@ public final class ApiDispatcher implements RequestHandlers {
   public RequestHandler openOn(Channel channel, HttpRequest head) {
     Optional<String> refusal = browsers.refusal(head, channel);
     return refusal.isPresent()
-        ? answer(Response.text(403, refusal.get()).outsideRoutes())
+        ? answer(Response.text(403, refusal.get()).errorKind(ErrorKind.BLOCKED).outsideRoutes())
         : open(head, channel.remoteAddress());
   }
 
@@ -146,7 +147,7 @@ public final class ApiDispatcher implements RequestHandlers {
         && (path + "/").startsWith(ui)
         && !path.startsWith("/v1/")
         && !path.equals("/")) {
-      return answer(Response.text(404, UI_IS_OFF).outsideRoutes());
+      return answer(Response.text(404, UI_IS_OFF).errorKind(ErrorKind.DISABLED).outsideRoutes());
     }
     if (!path.equals("/")) {
       return answer(

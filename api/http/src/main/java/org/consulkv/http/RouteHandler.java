@@ -127,10 +127,12 @@ final class RouteHandler implements RequestHandler {
       throw ApiRequest.badRequest("Bad request: " + malformed.getMessage());
     }
     if (malformed != null) {
-      return () -> request.send(request.reply(500));
+      return () -> request.send(request.reply(500).errorKind(ErrorKind.BAD_REQUEST));
     }
     if (request.origin().isEmpty() && isBlocked()) {
-      return text(request.reply(403), "Endpoint is blocked by agent configuration");
+      return text(
+          request.reply(403).errorKind(ErrorKind.BLOCKED),
+          "Endpoint is blocked by agent configuration");
     }
     if (request.methodName().equals("OPTIONS")) {
       return this::sendAllowedMethods;
@@ -141,7 +143,7 @@ final class RouteHandler implements RequestHandler {
           "method " + request.methodName() + " not allowed");
     }
     if (!mayWrite) {
-      throw new ApiException(ErrorKind.FORBIDDEN, "Access is restricted");
+      throw new ApiException(ErrorKind.FORBIDDEN, ErrorKind.BLOCKED, "Access is restricted");
     }
     refuseNamespaces();
     if (!request.query().isEmpty()) {

@@ -25,7 +25,7 @@ final class RemoteFailure {
     final transient Provenance provenance;
 
     Revoked(Provenance provenance) {
-      super(ErrorKind.FORBIDDEN, UnknownTokenException.PHRASE);
+      super(ErrorKind.FORBIDDEN, ErrorKind.UNKNOWN_TOKEN, UnknownTokenException.PHRASE);
       this.provenance = provenance;
     }
   }

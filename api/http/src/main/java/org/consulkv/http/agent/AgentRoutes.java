@@ -176,7 +176,7 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
   private static void sendPrometheus(ApiRequest request, Optional<String> text) {
     if (text.isEmpty()) {
       String off = "Prometheus is not enabled since its retention time is not positive";
-      request.send(request.reply(415).plainText(off));
+      request.send(request.reply(415).errorKind(ErrorKind.DISABLED).plainText(off));
     } else {
       request.send(
           request
@@ -213,7 +213,10 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
         new Readiness.Probe(agent.awaitsInitialTokens()),
         readiness ->
             request.send(
-                request.reply(readiness.ready() ? 200 : 503).plainText(readiness.description())));
+                request
+                    .reply(readiness.ready() ? 200 : 503)
+                    .errorKind(ErrorKind.UNHEALTHY)
+                    .plainText(readiness.description())));
   }
 
   private void reload(ApiRequest request) {

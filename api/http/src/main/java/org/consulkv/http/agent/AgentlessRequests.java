@@ -76,6 +76,7 @@ public final class AgentlessRequests {
         request,
         registration,
         () -> {
+          request.markChanged();
           if (agent.local().service(id).isPresent()) {
             changes.apply(
                 request,

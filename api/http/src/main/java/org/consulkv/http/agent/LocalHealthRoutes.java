@@ -205,6 +205,7 @@ public final class LocalHealthRoutes {
     // Headers are written with one byte for each character, and the reason may contain any name.
     return request
         .reply(status)
+        .errorKind(status == 404 ? ErrorKind.NOT_FOUND : ErrorKind.UNHEALTHY)
         .header(Headers.REASON, new String(reason.getBytes(UTF_8), ISO_8859_1));
   }
 

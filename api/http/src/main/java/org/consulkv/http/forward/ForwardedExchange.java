@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.listener.ErrorHeaders.Effect;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -153,7 +154,7 @@ final class ForwardedExchange extends ReceivedExchange {
         "the request was executed with status "
             + reply.status()
             + ", but its response is too long to be forwarded";
-    Response error = Response.text(500, message);
+    Response error = Response.text(500, message).error(ErrorKind.UNKNOWN_OUTCOME, Effect.UNKNOWN);
     return response(error, error.takeBody());
   }
 

@@ -71,7 +71,7 @@ public record ForwardedResponse(
   }
 
   Response reply() {
-    Response reply = Response.of(status).headerLines(lines.shared());
+    Response reply = Response.relayed(status, lines.shared());
     return body.isEmpty() ? reply : reply.body(body.shared());
   }
 }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import java.nio.charset.StandardCharsets;
 import org.consulkv.rpc.HandshakeFailures;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Explains the mistake to a client that sends plain HTTP to an HTTPS listener, and discards its
 /// request. It precedes the TLS handler, and removes itself from other connections.
@@ -15,7 +16,12 @@ import org.consulkv.rpc.HandshakeFailures;
 final class PlainHttpDetector extends ChannelInboundHandlerAdapter {
   private static final String TEXT = "Client sent an HTTP request to an HTTPS server.\n";
   private static final String RESPONSE =
-      "HTTP/1.0 400 Bad Request\r\nContent-Length: " + TEXT.length() + "\r\n\r\n" + TEXT;
+      "HTTP/1.0 400 Bad Request\r\n"
+          + ErrorHeaders.lines(ErrorKind.TLS_REQUIRED, ErrorHeaders.Effect.NONE)
+          + "Content-Length: "
+          + TEXT.length()
+          + "\r\n\r\n"
+          + TEXT;
 
   private boolean refused;
 

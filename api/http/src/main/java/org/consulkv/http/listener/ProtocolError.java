@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Responses to requests that no handler sees. The connection, or the stream of HTTP/2, is closed
 /// after each.
@@ -61,6 +62,9 @@ enum ProtocolError implements RequestHandler {
   @Override
   public void handle(Exchange exchange) {
     Response reply = message.isEmpty() ? Response.of(status) : Response.text(status, message);
+    if (this == TOO_MANY_STREAMS) {
+      reply.errorKind(ErrorKind.TOO_MANY_CONNECTIONS);
+    }
     exchange.send(reply.bare().close());
   }
 
@@ -70,7 +74,9 @@ enum ProtocolError implements RequestHandler {
     String head =
         "HTTP/1.1 429 Too Many Requests\r\nContent-Type: text/plain\r\nContent-Length: "
             + body.length()
-            + "\r\nConnection: close\r\n\r\n";
+            + "\r\n"
+            + ErrorHeaders.lines(ErrorKind.TOO_MANY_CONNECTIONS, ErrorHeaders.Effect.NONE)
+            + "Connection: close\r\n\r\n";
     return (head + body).getBytes(ISO_8859_1);
   }
 }

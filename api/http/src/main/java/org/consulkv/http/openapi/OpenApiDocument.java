@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.http.listener.ErrorHeaders;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.Description;
 import org.consulkv.http.route.Route;
@@ -103,11 +104,13 @@ final class OpenApiDocument {
         .forEach(status ->
             responses.set(
                 status.toString(), success.deepCopy().put("description", "A negative result.")));
-    addContent(
+    ObjectNode error =
         responses
             .putObject("default")
-            .put("description", "An error message, or nothing was found."),
-        ApiType.TEXT);
+            .put("description", "An error message, or nothing was found.");
+    addContent(error, ApiType.TEXT);
+    addHeader(error, ErrorHeaders.KIND);
+    addHeader(error, ErrorHeaders.EFFECT);
     if (blocks(route, method)) {
       addParameter(list, "Last-Event-ID", "header", ApiType.STRING)
           .put("description", "Continues a stream after this event.");

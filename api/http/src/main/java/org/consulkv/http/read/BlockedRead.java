@@ -4,6 +4,7 @@ import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.Api;
+import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.http.route.Route;
@@ -52,7 +53,7 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
   @Override
   public void fail(RuntimeException failure) {
     if (!LogErrors.isNoLeader(failure) || !exchange.returnToSender()) {
-      exchange.send(api.failure(route, "GET", settings, failure));
+      exchange.send(api.failure(route, "GET", settings, failure, ApiErrors.Progress.READ_ONLY));
     }
   }
 

@@ -93,12 +93,16 @@ public final class Api {
 
   /// The error response to a failed request.
   public Response failure(
-      Route route, String method, ResponseSettings settings, Throwable problem) {
+      Route route,
+      String method,
+      ResponseSettings settings,
+      Throwable problem,
+      ApiErrors.Progress progress) {
     ApiException error = ApiErrors.asApi(problem);
     boolean isServerError =
         route.has(Route.Trait.UNKNOWN_TOKEN_IS_500) && error instanceof UnknownTokenException;
     Response reply = reply(isServerError ? 500 : ApiErrors.status(error.kind()), settings);
-    ApiErrors.addRetryAfter(reply, error);
+    ApiErrors.addHeaders(reply, error, progress);
     if (route.has(Route.Trait.ERRORS_CARRY_META)
         && error.kind() != ErrorKind.BAD_REQUEST
         && method.equals("GET")) {

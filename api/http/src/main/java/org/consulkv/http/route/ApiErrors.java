@@ -6,8 +6,10 @@ import java.nio.file.FileSystemException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.http.listener.ErrorHeaders.Effect;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.LogException;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -53,12 +55,72 @@ public final class ApiErrors {
   public static Response response(Throwable problem) {
     ApiException error = asApi(problem);
     Response reply = Response.text(status(error.kind()), String.valueOf(error.getMessage()));
-    addRetryAfter(reply, error);
+    addHeaders(reply, error, Progress.NOT_STARTED);
     return reply;
   }
 
-  /// Limits count per second, and a caller's share is free again when its own requests have ended.
-  static void addRetryAfter(Response reply, ApiException error) {
+  /// How far a request had come when it failed.
+  public enum Progress {
+    /// It is a read.
+    READ_ONLY,
+    /// It has not reached its endpoint on this agent.
+    NOT_STARTED,
+    /// It has reached an endpoint whose only effect is one command.
+    STARTED_ATOMIC,
+    /// It has reached another endpoint.
+    STARTED,
+    /// One of its steps has changed something.
+    CHANGED
+  }
+
+  /// Decides whether a request may have had an effect. In doubt, it may.
+  ///
+  /// | kind                               | not started, or atomic | started | changed |
+  /// | ---------------------------------- | ---------------------- | ------- | ------- |
+  /// | a precondition has failed          | none                   | none    | unknown |
+  /// | `OVERLOADED`, `STORAGE`, `REFUSED` | none                   | unknown | unknown |
+  /// | a result was lost, or a bug        | unknown                | unknown | unknown |
+  ///
+  /// An endpoint tests its preconditions before its first change. These include a leader, because
+  /// the gateway repeats an action that has found none. The kinds of the second row also occur in
+  /// the middle of work: in a write to the data directory, a change of the keyring or a restore. If
+  /// the transport has reported one, it may stand for a bug of the other agent.
+  static Effect effect(ApiException error, Progress progress) {
+    boolean isHarmless =
+        switch (error.kind()) {
+          case UNKNOWN_OUTCOME, UNREACHABLE, INTERNAL -> false;
+          case OVERLOADED, STORAGE, REFUSED ->
+              progress != Progress.STARTED && !(error.getCause() instanceof RpcException);
+          case BAD_REQUEST,
+              FORBIDDEN,
+              NOT_FOUND,
+              GONE,
+              CONFLICT,
+              TOO_LARGE,
+              TOO_MANY_REQUESTS,
+              NO_SERVER,
+              NO_LEADER,
+              EXCLUDED,
+              UNKNOWN_TOKEN,
+              UNVERIFIED_TOKEN,
+              BLOCKED,
+              ACL_DISABLED,
+              DISABLED,
+              UPGRADE_PENDING,
+              TLS_REQUIRED,
+              TOO_MANY_CONNECTIONS,
+              UNHEALTHY ->
+              true;
+        };
+    return progress == Progress.READ_ONLY || (isHarmless && progress != Progress.CHANGED)
+        ? Effect.NONE
+        : Effect.UNKNOWN;
+  }
+
+  /// Adds the headers of an error.
+  static void addHeaders(Response reply, ApiException error, Progress progress) {
+    reply.error(error.reportedKind(), effect(error, progress));
+    // Limits count per second, and a caller's share is free again when its own requests have ended.
     if (error.kind() == ErrorKind.TOO_MANY_REQUESTS) {
       reply.header(Headers.RETRY_AFTER, 1);
     }
@@ -67,15 +129,16 @@ public final class ApiErrors {
   /// The HTTP status of each kind of error.
   public static int status(ErrorKind kind) {
     return switch (kind) {
-      case BAD_REQUEST -> 400;
-      case FORBIDDEN -> 403;
+      case BAD_REQUEST, DISABLED, UPGRADE_PENDING, TLS_REQUIRED -> 400;
+      case ACL_DISABLED -> 401;
+      case FORBIDDEN, UNKNOWN_TOKEN, UNVERIFIED_TOKEN, BLOCKED -> 403;
       case NOT_FOUND -> 404;
       case CONFLICT -> 409;
       case GONE -> 410;
       case TOO_LARGE -> 413;
-      case TOO_MANY_REQUESTS -> 429;
+      case TOO_MANY_REQUESTS, TOO_MANY_CONNECTIONS -> 429;
       case EXCLUDED -> 501;
-      case OVERLOADED, UNREACHABLE -> 503;
+      case OVERLOADED, UNREACHABLE, UNHEALTHY -> 503;
       case NO_SERVER, NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
     };
   }

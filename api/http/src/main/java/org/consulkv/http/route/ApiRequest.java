@@ -17,6 +17,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
+import org.consulkv.http.route.ApiErrors.Progress;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
@@ -69,6 +70,7 @@ public final class ApiRequest implements Admission {
   private boolean agentless;
   private String warning = "";
   private boolean abandoned;
+  private volatile boolean hasChanged;
   private Duration delay = Duration.ZERO;
 
   /// Null until the request is passed to the gateway.
@@ -384,7 +386,14 @@ public final class ApiRequest implements Admission {
 
   /// Runs an action, and passes its result to `then` on the event loop.
   public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
-    follow(api.gateway().run(admitted(), action, QueryOptions.DEFAULT), then);
+    follow(
+        api.gateway().run(admitted(), action, QueryOptions.DEFAULT),
+        result -> {
+          if (!action.isQuery()) {
+            markChanged();
+          }
+          then.accept(result);
+        });
   }
 
   /// Runs an action, and responds with its result.
@@ -578,6 +587,9 @@ public final class ApiRequest implements Admission {
 
   /// A response with the headers that all endpoints share.
   public Response reply(int status) {
+    if (status < 400 && isWrite()) {
+      markChanged(); // encoding the body can still fail
+    }
     Response reply = api.reply(status, settings()).reportsWrite(isWrite()).sentTo(callerId());
     if (!warning.isEmpty()) {
       reply.header(Headers.WARNING, warning);
@@ -664,8 +676,25 @@ public final class ApiRequest implements Admission {
 
   /// Sends an error response, without a retry.
   public void sendError(Throwable problem) {
-    Response reply = api.failure(route, methodName, settings(), problem);
+    Response reply = api.failure(route, methodName, settings(), problem, progress());
     send(agentless ? reply.header(Headers.AGENTLESS, "true") : reply);
+  }
+
+  /// Records that a step may have changed something, so that no later error claims the opposite.
+  /// [#run] and a successful [#reply] do that themselves.
+  public void markChanged() {
+    hasChanged = true;
+  }
+
+  private Progress progress() {
+    if (!isWrite()) {
+      return Progress.READ_ONLY;
+    } else if (hasChanged) {
+      return Progress.CHANGED;
+    } else if (admitted == null) {
+      return Progress.NOT_STARTED;
+    }
+    return route.has(Route.Trait.RETRYABLE) ? Progress.STARTED_ATOMIC : Progress.STARTED;
   }
 
   /// Calls `then` with the future's value, on this request's event loop. A failed future results in

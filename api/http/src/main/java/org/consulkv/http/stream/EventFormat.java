@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 
@@ -121,12 +122,17 @@ enum EventFormat {
   }
 
   /// The last event of a stream that this agent ends.
-  byte[] error(int status, String message) {
+  ///
+  /// @param kind empty if a server of release 2.1 has reported the error
+  byte[] error(int status, Optional<ErrorKind> kind, String message) {
     return event(
         "error",
         "",
         json -> {
           json.writeNumberField("Status", status);
+          if (kind.isPresent()) {
+            json.writeStringField("Kind", kind.get().text());
+          }
           json.writeStringField("Message", message);
         });
   }

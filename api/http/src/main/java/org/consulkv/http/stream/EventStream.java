@@ -21,6 +21,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -184,7 +185,7 @@ public abstract sealed class EventStream implements PendingResponse
       pollAfter(RETRY_PAUSE.toNanos(), false);
     } else {
       byte[] message = reply.takeBody(HttpLimits.WHOLE_ANSWER_BYTES).orElse(new byte[0]);
-      end(reply.status(), new String(message, UTF_8));
+      end(reply.status(), reply.errorKind(), new String(message, UTF_8));
     }
   }
 
@@ -268,13 +269,17 @@ public abstract sealed class EventStream implements PendingResponse
 
   /// Ends the stream with an error.
   final void end(int status, String message) {
+    end(status, Response.of(status).errorKind(), message);
+  }
+
+  private void end(int status, Optional<ErrorKind> kind, String message) {
     onClientDisconnected();
     if (output == null) {
       request.send(Response.text(status, message));
     } else if (transferring) {
       output.abort();
     } else {
-      output.write(format.error(status, message));
+      output.write(format.error(status, kind, message));
       output.end();
     }
   }

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -134,6 +135,7 @@ public final class Presences {
       presence = new Presence(request, wait, check, subject);
       subject.requests.add(presence);
     }
+    request.markChanged(); // it can end with an error after its heartbeat
     request.exchange().setPending(presence);
     presence.begin(heartbeat);
   }
@@ -253,7 +255,10 @@ public final class Presences {
       } else {
         ApiException error = ApiErrors.asApi(reason);
         output.write(
-            format.error(ApiErrors.status(error.kind()), String.valueOf(error.getMessage())));
+            format.error(
+                ApiErrors.status(error.kind()),
+                Optional.of(error.reportedKind()),
+                String.valueOf(error.getMessage())));
         output.end();
       }
     }

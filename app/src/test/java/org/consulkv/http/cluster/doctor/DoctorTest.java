@@ -16,6 +16,7 @@ import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -306,19 +307,16 @@ class DoctorTest extends ExaminedCluster {
   }
 
   @Test
-  void aFailedRequestForConflictsIsAGapUnlessTheServerIsOlder() {
+  void aFailedRequestForConflictsIsAGap() {
     refused.put("internal/conflicts", 500);
     assertThat(run()).isOne();
     assertThat(out).contains("NOT EXAMINED: conflicting registrations");
-
-    refusal = "this agent's release does not answer GET /v1/internal/conflicts for other agents";
-    assertThat(run()).isZero();
   }
 
   @Test
   void asksForNoRuleIfTheTokenIsUnknown() {
     refused.put("operator/vitals", 403);
-    refusal = "ACL not found";
+    refusalKind = ErrorKind.UNKNOWN_TOKEN;
     assertThat(run()).isEqualTo(1);
     assertThat(out).contains("do not know this token").doesNotContain("operator = ");
   }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consulkv.cli.CliRunner;
@@ -20,6 +21,7 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.Json;
 
 /// The answers of a healthy cluster with the client agent `c` and three servers, which a test
@@ -40,6 +42,7 @@ abstract class ExaminedCluster {
   final JsonObject upgrade = parse("{'StateVersion':3,'LatestVersion':3,'Finalized':true}");
   final JsonObject conflicts = new JsonObject();
   String refusal = "refused";
+  ErrorKind refusalKind = ErrorKind.FORBIDDEN;
   String leader = "10.0.0.1:8300";
   String out = "";
   final List<String> requests = new ArrayList<>();
@@ -166,6 +169,7 @@ abstract class ExaminedCluster {
     String name = path.substring("/v1/".length());
     int status = refused.getOrDefault(name, 200);
     String body = status == 200 ? JsonWriter.compact(requireNonNull(answers.get(name))) : refusal;
-    return CompletableFuture.completedFuture(new Examination.Reply(status, body));
+    Optional<ErrorKind> kind = Optional.of(refusalKind).filter(_ -> status != 200);
+    return CompletableFuture.completedFuture(new Examination.Reply(status, body, kind));
   }
 }

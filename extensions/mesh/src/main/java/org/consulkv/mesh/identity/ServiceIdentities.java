@@ -24,6 +24,7 @@ import org.consulkv.runtime.Agent;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ public final class ServiceIdentities implements AutoCloseable {
   /// @throws ApiException if `connect.enabled` is false
   public static void requireEnabled(ConnectConfig config) {
     if (!config.enabled()) {
-      throw ApiException.refused(DISABLED);
+      throw new ApiException(ErrorKind.REFUSED, ErrorKind.DISABLED, DISABLED);
     }
   }
 

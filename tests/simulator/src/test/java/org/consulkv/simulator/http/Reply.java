@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.listener.ErrorHeaders;
 
 /// The response to a [Request], or the reason why there is none.
 ///
@@ -34,7 +35,7 @@ public record Reply(int status, String headerLines, Bytes body) {
   /// Whether a write is known to have had no effect. After any other failure it may have had one,
   /// or may still have one.
   public boolean hadNoEffect() {
-    return status == NOT_SENT || status / 100 == 4;
+    return status == NOT_SENT || header(ErrorHeaders.EFFECT).equals("none");
   }
 
   /// The value of a header; empty if it is missing.

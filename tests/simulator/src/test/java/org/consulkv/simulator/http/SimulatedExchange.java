@@ -19,6 +19,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.listener.ErrorHeaders;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
@@ -181,6 +182,12 @@ final class SimulatedExchange implements Exchange {
         .check(status == CANCELLED || !socket.isOpen(), "%s is answered twice", request);
     status = reply.status();
     var sent = new Reply(status, new String(reply.lines(), ISO_8859_1), Bytes.owning(body));
+    boolean isDescribed =
+        !sent.header(ErrorHeaders.KIND).isEmpty() && !sent.header(ErrorHeaders.EFFECT).isEmpty();
+    socket
+        .process()
+        .world()
+        .check(isDescribed == (status >= 400), "%s has wrong error headers: %s", request, sent);
     socket.send(() -> call.received(sent));
   }
 

@@ -79,7 +79,9 @@ public final class DiagnosticsRoutes {
   private void requireEnabled(ApiRequest request) {
     if (!enableDebug.getAsBoolean() && !request.api().access().isEnabled()) {
       throw new ApiException(
-          ErrorKind.FORBIDDEN, "Without ACLs, diagnostics need enable_debug = true");
+          ErrorKind.FORBIDDEN,
+          ErrorKind.DISABLED,
+          "Without ACLs, diagnostics need enable_debug = true");
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
@@ -26,10 +27,6 @@ final class Examination {
       """
       The servers do not know this token. A restored cluster has the tokens of its snapshot.\
       """;
-
-  /// Part of the error of a server that does not have a forwarded route. Its status is not
-  /// specific.
-  private static final String UNKNOWN_ROUTE = "release does not answer";
 
   private static final int UNHEALTHY = 429;
   private static final int OLDER_SERVERS = 409;
@@ -71,7 +68,17 @@ final class Examination {
       String loading) {}
 
   /// @param status 0 if there is no usable response
-  record Reply(int status, String body) {
+  /// @param kind empty for a success, and for an error that a server of release 2.1 has reported
+  record Reply(int status, String body, Optional<ErrorKind> kind) {
+    /// No usable response.
+    static Reply missing(String reason) {
+      return new Reply(0, reason, Optional.empty());
+    }
+
+    boolean is(ErrorKind expected) {
+      return kind.equals(Optional.of(expected));
+    }
+
     /// Whether a rate limit has refused the request. Autopilot reports bad health with the same
     /// status, but in JSON.
     boolean isRefusal() {
@@ -146,7 +153,6 @@ final class Examination {
   }
 
   /// Asks only where a request with the same permission has succeeded, so no gap is reported twice.
-  /// An older server without the route is no gap either: the report names its release.
   private List<Fact> conflicts(boolean ofAgent, boolean ofLeader) {
     List<Reply> replies = new ArrayList<>();
     if (ofAgent) {
@@ -156,7 +162,6 @@ final class Examination {
       replies.add(get("/v1/internal/conflicts"));
     }
     return replies.stream()
-        .filter(reply -> reply.status() != 500 || !reply.body().contains(UNKNOWN_ROUTE))
         .flatMap(reply -> read(RegistrationFindings.CONFLICTS, "", reply).stream())
         .toList();
   }
@@ -205,8 +210,8 @@ final class Examination {
       } catch (JsonDecodeException e) {
         reason = "malformed response: " + e.getMessage();
       }
-    } else if (reply.status() == 403 && !rule.isEmpty() && !reason.startsWith("Endpoint is")) {
-      boolean unknown = reason.contains("ACL not found");
+    } else if (reply.status() == 403 && !rule.isEmpty() && !reply.is(ErrorKind.BLOCKED)) {
+      boolean unknown = reply.is(ErrorKind.UNKNOWN_TOKEN);
       if (unverifiable || (leaderless && unknown)) {
         skipUnverifiable();
         return Optional.empty();

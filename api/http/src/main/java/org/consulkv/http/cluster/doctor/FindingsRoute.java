@@ -95,7 +95,7 @@ public final class FindingsRoute {
   private CompletableFuture<Reply> get(
       Exchange client, String path, String token, long deadlineNanos) {
     long leftNanos = Math.max(RETRY_DELAY.toNanos(), deadlineNanos - System.nanoTime());
-    var late = new Reply(0, "no answer within " + TIMEOUT.toSeconds() + " s");
+    var late = Reply.missing("no answer within " + TIMEOUT.toSeconds() + " s");
     Executor afterPause =
         CompletableFuture.delayedExecutor(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     return send(client, path, token)
@@ -130,7 +130,9 @@ public final class FindingsRoute {
   private static Reply read(Response response) {
     return response
         .takeBody(MAX_REPLY_BYTES)
-        .map(body -> new Reply(response.status(), new String(body, StandardCharsets.UTF_8)))
-        .orElse(new Reply(0, "the response is too long"));
+        .map(body ->
+            new Reply(
+                response.status(), new String(body, StandardCharsets.UTF_8), response.errorKind()))
+        .orElse(Reply.missing("the response is too long"));
   }
 }

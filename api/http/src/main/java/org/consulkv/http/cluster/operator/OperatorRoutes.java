@@ -19,6 +19,7 @@ import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.autopilot.AutopilotOperations;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
 import org.consulkv.server.cluster.operator.RaftOperations;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.JsonMapping;
@@ -164,7 +165,7 @@ public record OperatorRoutes(ReadHandler reading) {
         new AutopilotOperations.Health(),
         health ->
             request.json(
-                request.reply(health.healthy() ? 200 : UNHEALTHY),
+                request.reply(health.healthy() ? 200 : UNHEALTHY).errorKind(ErrorKind.UNHEALTHY),
                 json -> AutopilotJson.HEALTH.write(json, health)));
   }
 }

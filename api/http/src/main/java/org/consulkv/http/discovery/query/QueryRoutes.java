@@ -31,6 +31,7 @@ import org.consulkv.server.discovery.query.QueryJson;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
@@ -206,7 +207,11 @@ public record QueryRoutes(ReadHandler reading) {
               request.query().first(Parameter.NEAR),
               source(request));
     } catch (ApiException e) {
-      request.send(request.reply(500).plainText(String.valueOf(e.getMessage())));
+      request.send(
+          request
+              .reply(500)
+              .errorKind(ErrorKind.BAD_REQUEST)
+              .plainText(String.valueOf(e.getMessage())));
       return;
     }
     var execute = new QueryOperations.Execute(name(request, EXECUTE), executeOptions);

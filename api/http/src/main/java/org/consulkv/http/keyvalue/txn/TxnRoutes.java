@@ -15,6 +15,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -121,7 +122,7 @@ public final class TxnRoutes {
   }
 
   private static Response reply(ApiRequest request, TxnResult result) {
-    return request.reply(result.isCommitted() ? 200 : 409);
+    return request.reply(result.isCommitted() ? 200 : 409).errorKind(ErrorKind.CONFLICT);
   }
 
   private record Extensions(ApiRequest request) implements TxnBody.Extensions {

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.consulkv.http.listener.ErrorHeaders;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
@@ -14,6 +15,7 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
@@ -28,6 +30,12 @@ public final class AclRequests {
   public static final Guard ACL_READ = Guard.on(Resource.ACL, Access.READ);
 
   public static final String MALFORMED_BODY = "Failed to decode request body";
+
+  /// The header lines of a response that misses the caller's own token.
+  private static final byte[] UNKNOWN_TOKEN =
+      (new String(Headers.PLAIN_TEXT, UTF_8)
+              + ErrorHeaders.lines(ErrorKind.UNKNOWN_TOKEN, ErrorHeaders.Effect.NONE))
+          .getBytes(UTF_8);
 
   private AclRequests() {}
 
@@ -52,7 +60,9 @@ public final class AclRequests {
 
     @Override
     public byte[] headers(Optional<T> found) {
-      return found.isPresent() ? Headers.JSON : Headers.PLAIN_TEXT;
+      return found.isPresent()
+          ? Headers.JSON
+          : missingStatus == 403 ? UNKNOWN_TOKEN : Headers.PLAIN_TEXT;
     }
 
     @Override

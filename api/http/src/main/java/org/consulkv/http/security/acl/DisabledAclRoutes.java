@@ -5,6 +5,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Placement;
 
 /// The endpoints of access control while it is disabled: every request is refused.
@@ -38,6 +39,7 @@ public final class DisabledAclRoutes {
 
   /// Says that access control is off.
   public static void refuse(ApiRequest request) {
-    AclRequests.text(request, STATUS, "ACL support disabled");
+    request.send(
+        request.reply(STATUS).errorKind(ErrorKind.ACL_DISABLED).plainText("ACL support disabled"));
   }
 }

@@ -111,12 +111,14 @@ public record ActivityRead(ActivitySelection selection, Range range, boolean isP
     if (state.version() < StateVersion.ACTIVITY) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST,
+          ErrorKind.UPGRADE_PENDING,
           "The activity log is off until the upgrade is finalized: run consul operator upgrade"
               + " finalize");
     }
     if (!status.retention().isEnabled()) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST,
+          ErrorKind.DISABLED,
           "The activity log is disabled: set activity.enabled on the servers");
     }
   }

@@ -3,15 +3,23 @@ package org.consulkv.server.engine.error;
 /// A request that cannot be fulfilled, with the message for the client.
 public class ApiException extends RuntimeException {
   private final ErrorKind kind;
+  private final ErrorKind reportedKind;
 
   public ApiException(ErrorKind kind, String message) {
+    this(kind, kind, message);
+  }
+
+  /// @param reportedKind see [#reportedKind]
+  public ApiException(ErrorKind kind, ErrorKind reportedKind, String message) {
     super(message);
     this.kind = kind;
+    this.reportedKind = reportedKind;
   }
 
   public ApiException(ErrorKind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;
+    reportedKind = kind;
   }
 
   /// An error that Consul reports with status 500.
@@ -27,7 +35,14 @@ public class ApiException extends RuntimeException {
     }
   }
 
+  /// The kind that selects the status, and by which agents decide.
   public ErrorKind kind() {
     return kind;
+  }
+
+  /// The kind that clients see. It differs from [#kind] where they must tell errors apart that have
+  /// one status, or where Consul's status misleads. It does not travel in a remote operation.
+  public ErrorKind reportedKind() {
+    return reportedKind;
   }
 }

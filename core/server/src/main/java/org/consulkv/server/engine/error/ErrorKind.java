@@ -1,7 +1,13 @@
 package org.consulkv.server.engine.error;
 
-/// Why a request failed. Each protocol has its own representation; `http.call.ApiErrors` maps kinds
-/// to HTTP statuses.
+import org.consulkv.base.text.Ascii;
+
+/// Why a request failed. Each protocol has its own representation; `http.route.ApiErrors` maps
+/// kinds to HTTP statuses, and decides whether the request may have had an effect.
+///
+/// The names are an interface: agents send them to each other, and clients get their [#text]. The
+/// kinds from [#UNKNOWN_TOKEN] on are only [reported][ApiException#reportedKind] to clients,
+/// because release 2.1 would take them for [#REFUSED].
 public enum ErrorKind {
   /// The request is malformed.
   BAD_REQUEST,
@@ -34,5 +40,31 @@ public enum ErrorKind {
   /// A bug.
   INTERNAL,
   /// The request needs a feature of Consul that consul-kv excludes.
-  EXCLUDED
+  EXCLUDED,
+
+  /// The caller's token does not exist, or has expired.
+  UNKNOWN_TOKEN,
+  /// The token may be valid, but no server can check it now.
+  UNVERIFIED_TOKEN,
+  /// The agent's configuration forbids the request, whatever its token.
+  BLOCKED,
+  /// The request is about access control, which is off.
+  ACL_DISABLED,
+  /// The request needs a feature that the configuration has turned off.
+  DISABLED,
+  /// The request needs a later state version.
+  UPGRADE_PENDING,
+  /// The client has sent plain HTTP to a port for HTTPS.
+  TLS_REQUIRED,
+  /// The client's address has too many connections or streams.
+  TOO_MANY_CONNECTIONS,
+  /// The request has succeeded, and its status reports bad health.
+  UNHEALTHY;
+
+  private final String text = Ascii.lower(name()).replace('_', '-');
+
+  /// The name that clients see, such as `no-leader`.
+  public String text() {
+    return text;
+  }
 }

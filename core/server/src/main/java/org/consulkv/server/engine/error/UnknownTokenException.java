@@ -6,6 +6,6 @@ public final class UnknownTokenException extends ApiException {
   public static final String PHRASE = "ACL not found";
 
   public UnknownTokenException() {
-    super(ErrorKind.FORBIDDEN, PHRASE);
+    super(ErrorKind.FORBIDDEN, ErrorKind.UNKNOWN_TOKEN, PHRASE);
   }
 }

@@ -7,6 +7,7 @@ public final class UnverifiedTokenException extends ApiException {
   public UnverifiedTokenException() {
     super(
         ErrorKind.FORBIDDEN,
+        ErrorKind.UNVERIFIED_TOKEN,
         "Permission denied: no server can check the token now, so acl.down_policy applies");
   }
 }

@@ -208,6 +208,7 @@ public final class StateUpgrade {
   private static ApiException notFinalized(int needed, int current) {
     return new ApiException(
         ErrorKind.BAD_REQUEST,
+        ErrorKind.UPGRADE_PENDING,
         "this cannot be written yet: it needs state version "
             + needed
             + ", and the datacenter has version "

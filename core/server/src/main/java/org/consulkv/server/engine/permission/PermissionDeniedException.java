@@ -7,7 +7,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 public final class PermissionDeniedException extends ApiException {
   /// @param accessor of the caller's token; empty if it is unknown
   PermissionDeniedException(Denial denial, String accessor) {
-    super(denial.kind(), denial.message(accessor));
+    super(denial.kind(), ErrorKind.FORBIDDEN, denial.message(accessor));
   }
 
   /// Whether a request failed for lack of a permission or of a valid token.

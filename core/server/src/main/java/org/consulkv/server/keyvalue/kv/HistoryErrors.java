@@ -16,7 +16,9 @@ public final class HistoryErrors {
     return switch (reason) {
       case DISABLED ->
           new ApiException(
-              ErrorKind.BAD_REQUEST, "History is disabled: set kv_history.enabled on the servers");
+              ErrorKind.BAD_REQUEST,
+              ErrorKind.DISABLED,
+              "History is disabled: set kv_history.enabled on the servers");
       case FUTURE_INDEX ->
           new ApiException(ErrorKind.BAD_REQUEST, "Invalid at: the index is in the future");
       case NOT_RETAINED ->

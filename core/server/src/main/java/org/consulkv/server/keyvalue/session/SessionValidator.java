@@ -5,6 +5,7 @@ import static org.consulkv.server.engine.error.ApiException.refused;
 import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOwner;
@@ -60,11 +61,11 @@ final class SessionValidator {
     try {
       ttl = GoDuration.parse(text);
     } catch (IllegalArgumentException malformed) {
-      throw refused("Session TTL '" + text + "' invalid: " + malformed.getMessage());
+      throw invalidTtl("Session TTL '" + text + "' invalid: " + malformed.getMessage());
     }
     boolean inBounds = ttl.compareTo(minTtl) >= 0 && ttl.compareTo(MAX_TTL) <= 0;
     if (!ttl.isZero() && !inBounds) {
-      throw refused(
+      throw invalidTtl(
           "Invalid Session TTL '"
               + ttl.toNanos()
               + "', must be between ["
@@ -81,5 +82,10 @@ final class SessionValidator {
       case "delete" -> Session.Behavior.DELETE;
       default -> throw refused("Invalid Behavior setting '" + word + "'");
     };
+  }
+
+  /// Clients repeat other refusals of a session, because its node or checks may be about to appear.
+  private static ApiException invalidTtl(String message) {
+    return new ApiException(ErrorKind.REFUSED, ErrorKind.BAD_REQUEST, message);
   }
 }

@@ -74,23 +74,35 @@ public final class Transactions {
   /// other failures are an [ApiException].
   ///
   /// @param author identifies the caller, for the history
+  /// @param onDenial runs if an operation is denied
   public CompletableFuture<TxnOutcome> write(
-      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<Author> author) {
-    return CommandProposer.untilOwnersHold(() -> propose(caller, transaction, id, author))
+      Authorizer caller,
+      TxnCommand transaction,
+      CallerId id,
+      Supplier<Author> author,
+      Runnable onDenial) {
+    return CommandProposer.untilOwnersHold(() -> propose(caller, transaction, id, author, onDenial))
         .thenApply(Transactions::outcome);
   }
 
   private CompletableFuture<Outcome> propose(
-      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<Author> author) {
+      Authorizer caller,
+      TxnCommand transaction,
+      CallerId id,
+      Supplier<Author> author,
+      Runnable onDenial) {
     var permissions = new TxnPermissions(caller, state.get(), probes);
     List<Failure> denied = permissions.denied(transaction);
+    if (!denied.isEmpty()) {
+      onDenial.run();
+    }
     List<Failure> refused = denied.isEmpty() ? refused(transaction) : denied;
     if (!refused.isEmpty()) {
       return CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
     }
     if (writes.waitsForKeys(transaction)) { // a lock delay may start during the wait
       return writes.whenKeysAreFree(
-          transaction, id, () -> propose(caller, transaction, id, author));
+          transaction, id, () -> propose(caller, transaction, id, author, onDenial));
     }
     TxnCommand confined = permissions.confined(transaction);
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
@@ -104,7 +116,13 @@ public final class Transactions {
         .apply(List.of())
         .thenCompose(outcome ->
             probes.authorize(
-                outcome, caller, propose, (key, denial) -> deniedWrite(transaction, key, denial)));
+                outcome,
+                caller,
+                propose,
+                (key, denial) -> {
+                  onDenial.run();
+                  return deniedWrite(transaction, key, denial);
+                }));
   }
 
   private static Outcome deniedWrite(TxnCommand transaction, Key key, Denial denial) {

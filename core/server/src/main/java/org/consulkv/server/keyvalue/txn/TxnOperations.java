@@ -86,11 +86,15 @@ public final class TxnOperations {
       CompletableFuture<TxnOutcome> outcome;
       List<Failure> foreign = TxnPermissions.deniedSessions(context, transaction);
       if (!foreign.isEmpty()) {
+        caller.audit().denied();
         outcome = CompletableFuture.completedFuture(new TxnOutcome.RolledBack(foreign));
       } else if (transaction.readOnly()) {
         List<Failure> denied =
             new TxnPermissions(rules, context.snapshot(), context.probePermissions())
                 .denied(transaction);
+        if (!denied.isEmpty()) {
+          caller.audit().denied();
+        }
         outcome =
             CompletableFuture.completedFuture(
                 denied.isEmpty()
@@ -104,18 +108,13 @@ public final class TxnOperations {
                     rules,
                     transaction,
                     caller.id(),
-                    context.author(ChangeMessage.storable(message, context.snapshot())));
+                    context.author(ChangeMessage.storable(message, context.snapshot())),
+                    caller.audit()::denied);
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
           outcome = outcome.thenCompose(context::afterSettling);
         }
       }
-      return outcome.thenApply(done -> {
-        if (done instanceof TxnOutcome.RolledBack(var failures)
-            && TxnPermissions.isDenial(failures)) {
-          caller.audit().denied();
-        }
-        return new TxnResult(done, rules);
-      });
+      return outcome.thenApply(done -> new TxnResult(done, rules));
     }
 
     @Override

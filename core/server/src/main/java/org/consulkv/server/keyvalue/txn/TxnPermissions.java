@@ -131,11 +131,6 @@ final class TxnPermissions {
     };
   }
 
-  /// Whether the failures are those of [#denied].
-  static boolean isDenial(List<Failure> failures) {
-    return failures.stream().anyMatch(failure -> failure.reason().startsWith(Denial.PHRASE));
-  }
-
   /// Passes on the results that the caller may read, one at a time. Any thread may call it, and
   /// every call yields the same.
   static <E extends Exception> void forEachReadable(

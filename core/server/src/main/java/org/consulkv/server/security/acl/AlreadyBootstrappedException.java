@@ -9,7 +9,7 @@ public final class AlreadyBootstrappedException extends ApiException {
   private final long resetIndex;
 
   public AlreadyBootstrappedException(long resetIndex) {
-    super(ErrorKind.FORBIDDEN, Denial.PHRASE + ": " + reason(resetIndex));
+    super(ErrorKind.FORBIDDEN, ErrorKind.CONFLICT, Denial.PHRASE + ": " + reason(resetIndex));
     this.resetIndex = resetIndex;
   }
 

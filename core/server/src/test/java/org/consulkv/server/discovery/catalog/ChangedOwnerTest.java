@@ -172,7 +172,8 @@ class ChangedOwnerTest {
                     WEB,
                     new TxnCommand(List.of(delete)),
                     CallerId.SYSTEM,
-                    CommandProposer.NO_AUTHOR)
+                    CommandProposer.NO_AUTHOR,
+                    () -> {})
                 .join())
         .isEqualTo(
             new TxnOutcome.RolledBack(

@@ -201,7 +201,8 @@ class ReservationWaitTest {
                 Authorizer.UNRESTRICTED,
                 new TxnCommand(List.of(operation)),
                 CallerId.SYSTEM,
-                CommandProposer.NO_AUTHOR);
+                CommandProposer.NO_AUTHOR,
+                () -> {});
     var free = node.write(new KvCommand.Lock(INSIDE, Bytes.EMPTY, 0, other));
     node.run(new SessionOperations.Destroy(holder)).join();
 

@@ -98,7 +98,8 @@ class TransactionsTest {
             Authorizer.UNRESTRICTED,
             transactions.check(new TxnCommand(List.of(operations))),
             CallerId.SYSTEM,
-            CommandProposer.NO_AUTHOR)
+            CommandProposer.NO_AUTHOR,
+            () -> {})
         .join();
   }
 
