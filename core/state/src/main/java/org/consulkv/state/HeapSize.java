@@ -85,6 +85,64 @@ public final class HeapSize {
     };
   }
 
+  /// Estimates the memory of a query's result without the rows that it refers to. A text or an
+  /// array counts up to a short length. Longer ones are those of rows, or their query has
+  /// [reported][StateView#visitCopy] them.
+  ///
+  /// @param limitBytes the visit ends at this size, which is then the result
+  public static long withoutRows(Object result, Schema schema, long limitBytes) {
+    var visit = new ResultVisit(schema, limitBytes);
+    visit.add(result);
+    return Math.min(visit.bytes, limitBytes);
+  }
+
+  private static final class ResultVisit {
+    private static final int MAX_OWN_TEXT_BYTES = 96;
+
+    private final Schema schema;
+    private final long limitBytes;
+    private long bytes;
+
+    ResultVisit(Schema schema, long limitBytes) {
+      this.schema = schema;
+      this.limitBytes = limitBytes;
+    }
+
+    void add(@Nullable Object value) {
+      if (value == null || bytes >= limitBytes || schema.isRow(value)) {
+        return;
+      }
+      switch (value) {
+        case Record record -> {
+          MethodHandle[] accessors = SHAPES.get(record.getClass()).accessors;
+          bytes += OBJECT_BYTES + (long) REFERENCE_BYTES * accessors.length;
+          for (MethodHandle accessor : accessors) {
+            add(read(accessor, record));
+          }
+        }
+        case Map<?, ?> map -> {
+          bytes += OBJECT_BYTES + (long) (MAP_ENTRY_BYTES - 2 * REFERENCE_BYTES) * map.size();
+          addAll(map.keySet());
+          addAll(map.values());
+        }
+        case Collection<?> items -> addAll(items);
+        case Optional<?> optional -> add(optional.orElse(null));
+        default -> bytes += Math.min(of(value), MAX_OWN_TEXT_BYTES);
+      }
+    }
+
+    /// Does not visit a list of rows, which is the most common long result.
+    private void addAll(Collection<?> items) {
+      bytes += OBJECT_BYTES + (long) REFERENCE_BYTES * items.size();
+      for (Object item : items) {
+        if (bytes >= limitBytes || (item != null && schema.isRow(item))) {
+          return;
+        }
+        add(item);
+      }
+    }
+  }
+
   /// Long texts are not inspected, because a command can repeat one many times.
   private static long bytesOf(String text) {
     if (text.length() > MAX_INSPECTED_CHARS) {

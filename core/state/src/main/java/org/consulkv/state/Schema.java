@@ -2,6 +2,7 @@ package org.consulkv.state;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.consulkv.ports.Invariant;
@@ -11,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 public final class Schema {
   private final List<Table<?>> tables;
   private final Map<String, Table<?>> byName;
+  private final Set<Class<?>> rowTypes;
 
   /// @param tables in the order of their numbers, which is also their order in snapshots
   public Schema(List<Table<?>> tables) {
     this.tables = List.copyOf(tables);
     byName =
         tables.stream().collect(Collectors.toUnmodifiableMap(Table::name, Function.identity()));
+    rowTypes =
+        tables.stream().map(table -> table.codec().type()).collect(Collectors.toUnmodifiableSet());
     for (int i = 0; i < tables.size(); i++) {
       Invariant.check(
           tables.get(i).number() == i,
@@ -27,6 +31,10 @@ public final class Schema {
 
   public List<Table<?>> tables() {
     return tables;
+  }
+
+  boolean isRow(Object value) {
+    return rowTypes.contains(value.getClass());
   }
 
   @Nullable Table<?> named(String name) {

@@ -34,6 +34,11 @@ public abstract sealed class StateView permits Snapshot, Transaction {
     meter.add(rows);
   }
 
+  /// As [#visit], for a query that keeps a copy of a key, which may be very long.
+  public final void visitCopy(Bytes copied) {
+    meter.add(copied.length() / RowMeter.ROW_BYTES);
+  }
+
   /// The index of the last applied command; 1 before the first. In a transaction, that of the
   /// command which is being applied.
   public abstract long index();

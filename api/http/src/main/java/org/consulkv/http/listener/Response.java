@@ -212,15 +212,6 @@ public final class Response {
     return this;
   }
 
-  /// Sets a [short body][#trySetShortBody], or else a [long one][#longBody].
-  ///
-  /// @param writer may be called a second time, on another thread
-  /// @throws ApiException if there is not enough memory for the body
-  public Response body(
-      ByteBufAllocator allocator, long expectedBytes, LongBody writer, OutputBudget.Shared source) {
-    return trySetShortBody(allocator, expectedBytes, writer) ? this : longBody(writer, source);
-  }
-
   /// Writes the body into a buffer that the response owns. If writing fails, the buffer is
   /// released.
   ///

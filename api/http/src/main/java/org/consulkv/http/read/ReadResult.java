@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.consulkv.http.listener.BoundedOutput;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.limits.memory.OutputBudget;
@@ -35,8 +36,8 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
 
   private volatile long stateMark = OutputBudget.Shared.NO_STATE;
 
-  /// The rows, if they are those of a view.
-  private volatile OutputBudget.@Nullable Shared rows;
+  /// The memory that a streamed body keeps; null until it is needed, unless the rows are a view's.
+  private volatile OutputBudget.@Nullable Shared source;
 
   /// @param pretty whether JSON is indented
   /// @param filtered whether anything was left out that the caller may not read
@@ -89,17 +90,24 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
 
   @Override
   public void prepare() {
-    var _ = expectedBytes();
+    if (expectedBytes() > HttpLimits.WHOLE_ANSWER_BYTES) {
+      var _ = source();
+    }
   }
 
   @Override
   public void refersTo(OutputBudget.Shared viewRows) {
-    rows = viewRows;
+    source = viewRows;
   }
 
   private OutputBudget.Shared source() {
-    OutputBudget.Shared viewRows = rows;
-    return viewRows == null ? new OutputBudget.Shared(this, valueBytes, stateMark) : viewRows;
+    OutputBudget.Shared known = source;
+    if (known == null) {
+      long bytes = Math.max(valueBytes, QueryEvaluator.builtBytes(value));
+      known = new OutputBudget.Shared(this, bytes, stateMark);
+      source = known;
+    }
+    return known;
   }
 
   private void writeTo(OutputStream out) throws IOException {
@@ -116,7 +124,8 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     if (shared != null) {
       return reply.body(shared);
     }
-    return reply.body(allocator, expectedBytes(), this::writeTo, source());
+    boolean isShort = reply.trySetShortBody(allocator, expectedBytes(), this::writeTo);
+    return isShort ? reply : reply.longBody(this::writeTo, source());
   }
 
   /// Adds the body to the response of a blocking query. Clients with the same query share it.

@@ -59,20 +59,21 @@ class ResponseTest {
 
   @Test
   void releasesTheBodyAfterItWasTaken() {
-    Response reply = Response.of(200).body(allocator, 10, body -> body.write(7), NONE);
+    Response reply = Response.of(200);
+    assertThat(reply.trySetShortBody(allocator, 10, body -> body.write(7))).isTrue();
 
     assertThat(reply.takeBody()).containsExactly(7);
     assertThat(usedBytes()).isZero();
   }
 
   @Test
-  void streamsABodyThatIsLongerThanExpected() {
-    Response reply =
-        Response.of(200).body(allocator, 10, out -> out.write(new byte[3 << 20]), NONE);
+  void keepsNothingOfABodyThatIsTooLongForOneBuffer() {
+    Response reply = Response.of(200);
 
-    assertThat(reply.isLong()).isTrue();
+    assertThat(reply.trySetShortBody(allocator, 10, out -> out.write(new byte[3 << 20]))).isFalse();
+
     assertThat(usedBytes()).isZero();
-    assertThat(reply.takeBody(3 << 20).orElseThrow()).hasSize(3 << 20);
+    assertThat(reply.bodyLength()).isZero();
   }
 
   @Test

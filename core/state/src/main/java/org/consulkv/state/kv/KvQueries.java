@@ -56,6 +56,7 @@ public final class KvQueries {
               : endOfSeparator(cutAfter, key.encoded(), prefix.encoded().length());
       keys.add(end < 0 ? key : new Key(key.encoded().slice(0, end)));
       if (end >= 0) {
+        view.visitCopy(keys.getLast().encoded());
         Optional<Key> afterFolder = keys.getLast().endOfPrefix();
         if (afterFolder.isEmpty()) {
           break;
@@ -91,6 +92,7 @@ public final class KvQueries {
         int end = endOfSeparator(cutAfter, key, prefix.encoded().length());
         last = end < 0 ? null : key.slice(0, end);
         keys.add(last == null ? entry.key() : new Key(last));
+        view.visitCopy(last == null ? Bytes.EMPTY : last);
       }
     }
     return view.indexed(listIndex(view, watches, prefix, index), keys);

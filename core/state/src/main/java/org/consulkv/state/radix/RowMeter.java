@@ -5,6 +5,9 @@ package org.consulkv.state.radix;
 ///
 /// Threading: confined to the evaluating thread until it is stopped; then it changes no more.
 public final class RowMeter {
+  /// The memory of a result that one row stands for.
+  public static final int ROW_BYTES = 8;
+
   /// Counts nothing.
   public static final RowMeter NONE = new RowMeter(0);
 

@@ -18,10 +18,12 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
+import org.consulkv.state.HeapSize;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.Tables;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the evaluation of queries by the rows that they visit. A query is first tried on its
@@ -33,10 +35,7 @@ public final class QueryEvaluator {
   /// About a millisecond of work.
   private static final long SHORT_ROWS = 16_384;
 
-  /// The average memory of a result for each row that was visited.
-  private static final int ROW_BYTES = 8;
-
-  private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / ROW_BYTES;
+  private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / RowMeter.ROW_BYTES;
 
   /// The memory of a request that waits for its evaluation, without its query and
   /// [FairQueue#WAITER_BYTES].
@@ -106,7 +105,7 @@ public final class QueryEvaluator {
               : query.evaluate(metered, watches);
       long rows = meter.stop();
       if (result.value() instanceof Measured value) {
-        value.measured(rows * ROW_BYTES, stateMark);
+        value.measured(rows * RowMeter.ROW_BYTES, stateMark);
         if (length == QueryLength.LONG) {
           value.prepare();
         }
@@ -115,6 +114,14 @@ public final class QueryEvaluator {
     } catch (RowMeter.Exceeded e) {
       throw length == QueryLength.SHORT ? e : tooLarge(e);
     }
+  }
+
+  /// Estimates the memory that a query has built for its result, such as a record for each row. The
+  /// number of visited rows says little about that. It visits the result, so use it only for long
+  /// ones.
+  public static long builtBytes(Object result) {
+    // At this size, it is the only long response. Beyond it, the budget would close even that one.
+    return HeapSize.withoutRows(result, Tables.SCHEMA, 2 * HeapShare.OUTPUT.bytes());
   }
 
   /// Returns the result of a [QueryLength#SHORT] evaluation; null if it has to be repeated on

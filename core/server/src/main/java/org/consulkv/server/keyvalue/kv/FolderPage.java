@@ -164,6 +164,9 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
       boolean isOnPage = total >= offset && total - offset < ROWS;
       total++;
       Bytes key = entry.key().encoded();
+      if (isOnPage) {
+        state.visitCopy(key);
+      }
       int slash = search.isEmpty() && !failing ? nextSlash(key) : -1;
       if (slash >= 0) {
         scan.skipTo(key.slice(0, slash).concat(AFTER_SLASH));

@@ -190,7 +190,11 @@ public record KvListPage(KvListOptions options) implements ViewRead<KvEntry, KvP
 
     private Key nameOf(Key key) {
       Key folder = options.folderOf(key);
-      return folder == null ? key : folder;
+      if (folder == null) {
+        return key;
+      }
+      snapshot.visitCopy(folder.encoded());
+      return folder;
     }
   }
 }

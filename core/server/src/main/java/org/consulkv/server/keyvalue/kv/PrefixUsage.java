@@ -32,6 +32,9 @@ public record PrefixUsage(Key prefix, int exactKeys) implements Read<PrefixUsage
   public static final int EXACT_KEYS = 1_000_000;
   static final int MAX_ROWS = 100;
 
+  /// The rows that are kept take little memory with such names, however many are examined.
+  private static final int SHORT_NAME_BYTES = 4096;
+
   /// The beginning of a folder is this fraction of `exactKeys`.
   private static final int SAMPLED_FOLDERS = 100;
 
@@ -97,6 +100,9 @@ public record PrefixUsage(Key prefix, int exactKeys) implements Read<PrefixUsage
       if (partial) {
         scan.skipTo(child.endOfPrefix().orElseThrow().encoded());
         entry = caller.nextAllowed(scan, KvEntry::key, access);
+      }
+      if (child.encoded().length() > SHORT_NAME_BYTES) {
+        state.visitCopy(child.encoded());
       }
       largest.add(new Row(child, keys, bytes, partial));
       if (largest.size() > MAX_ROWS) {

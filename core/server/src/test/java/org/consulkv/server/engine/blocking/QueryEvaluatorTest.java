@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
@@ -16,6 +18,7 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
@@ -55,6 +58,25 @@ class QueryEvaluatorTest {
     loop.run();
     assertThat(waiter.answers).extracting(Indexed::value).containsExactly(store.snapshot().index());
     assertThat(queries.parked()).isZero();
+  }
+
+  private record Page(List<KvEntry> entries, Map<Key, String> names) {}
+
+  @Test
+  void measuresWhatAResultHasBesidesItsRows() {
+    store.apply(
+        List.of(
+            CommandCodec.encode(
+                new KvCommand.Set(Key.of("a"), Bytes.owning(new byte[100_000]), 0))));
+    KvEntry row = KvQueries.get(store.snapshot(), WatchSet.NONE, Key.of("a")).value().orElseThrow();
+    Map<Key, String> names =
+        IntStream.range(0, 100)
+            .mapToObj(Integer::toString)
+            .collect(Collectors.toMap(Key::of, name -> name));
+
+    assertThat(QueryEvaluator.builtBytes(new Page(List.of(row, row), Map.of()))).isLessThan(200);
+    assertThat(QueryEvaluator.builtBytes(new Page(List.of(row), names)))
+        .isBetween(10_000L, 15_000L);
   }
 
   @Test
