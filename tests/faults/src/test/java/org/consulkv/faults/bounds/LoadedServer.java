@@ -46,15 +46,19 @@ final class LoadedServer implements AutoCloseable {
     this(settings.secured(true), folder, KEYS, SERVICES);
   }
 
-  /// A server with less data. The settings must enable access control.
+  /// A server with less data. The settings must enable access control, and may set the heap and the
+  /// history.
   LoadedServer(NodeSettings settings, Path folder, int keys, int services) {
     this.keys = keys;
+    String heap = "-Xmx" + System.getProperty("faults.heap", "256m");
     node =
         new Node(
             settings
-                .with("kv_history", "{ enabled = true }")
+                .with(
+                    "kv_history",
+                    settings.options().getOrDefault("kv_history", "{ enabled = true }"))
                 .with("telemetry", "{ prometheus_retention_time = \"1h\" }")
-                .withJavaOptions("-Xmx" + System.getProperty("faults.heap", "256m")));
+                .withJavaOptions(settings.javaOptions().isEmpty() ? heap : settings.javaOptions()));
     saved = folder.resolve("saved");
     try {
       node.start().awaitRegistered();

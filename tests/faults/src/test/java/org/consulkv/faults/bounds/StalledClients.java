@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.consul.ConsulConnection;
@@ -57,13 +58,25 @@ final class StalledClients implements AutoCloseable {
   }
 
   private Bytes headers(int position, Request request) {
-    String block =
-        field(":method", "GET")
-            + field(":scheme", "http")
-            + field(":authority", "localhost")
-            + field(":path", request.target())
-            + field("x-consul-token", token);
-    return GrpcWire.frame(GrpcWire.HEADERS, END_STREAM_AND_HEADERS, 2 * position + 1, latin(block));
+    return GrpcWire.frame(
+        GrpcWire.HEADERS, END_STREAM_AND_HEADERS, 2 * position + 1, fields(request, token));
+  }
+
+  /// The header block of a request over HTTP/2.
+  static Bytes fields(Request request, String token) {
+    var block =
+        new StringBuilder()
+            .append(field(":method", request.method()))
+            .append(field(":scheme", "http"))
+            .append(field(":authority", "localhost"))
+            .append(field(":path", request.target()))
+            .append(field("x-consul-token", token));
+    request
+        .headers()
+        .lines()
+        .map(line -> line.split(": ", 2))
+        .forEach(line -> block.append(field(line[0].toLowerCase(Locale.ROOT), line[1])));
+    return latin(block.toString());
   }
 
   /// A literal field without indexing (RFC 7541, section 6.2.2), of less than 16 kB.
