@@ -6,6 +6,7 @@ import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.discovery.agentless.AgentlessLog;
 import org.consulkv.server.discovery.agentless.CriticalInstanceReaper;
+import org.consulkv.server.discovery.agentless.RecentRegistrations;
 import org.consulkv.server.discovery.agentless.VirtualNode;
 import org.consulkv.server.discovery.conflict.CatalogReplacements;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
@@ -78,6 +79,7 @@ final class DiscoveryComponents {
         .provide(PreparedQueries.class, queries)
         .provide(Removals.class, removals)
         .provide(VirtualNode.class, virtualNode)
+        .provide(RecentRegistrations.class, new RecentRegistrations(clock))
         .provide(CatalogReplacements.class, new CatalogReplacements(clock))
         .provide(LeaderFences.class, new LeaderFences(() -> log.status().term(), random));
   }

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.kv.KvJson;
@@ -185,6 +186,7 @@ class LateHeartbeatsTest {
       send(frozen, "/v1/agent/check/fail/service:a?agentless", "").close();
       send(frozen, "/v1/agent/check/fail/service:b?agentless", "").close();
       timeOut(frozen);
+      Subject.instance(server, "a");
       succeed(server, living.heartbeat(), "");
       List<String> before = living.statuses(server);
       resume(frozen);
@@ -192,6 +194,43 @@ class LateHeartbeatsTest {
       assertThat(living.statuses(server)).isEqualTo(before);
       assertThat(server.client().get("/v1/catalog/services").reply().body()).doesNotContain("gone");
       failed.await(server, "critical");
+    }
+  }
+
+  /// Programs deregister as they exit, and do not await the response.
+  @Test
+  void aLateDeregistrationRemovesWhatWasNotRegisteredAgain() throws IOException {
+    try (Cluster cluster = Cluster.start(folder, 1, it -> it)) {
+      Node server = cluster.leader();
+      Node frozen = cluster.startClientAgent(it -> it);
+      frozen.awaitRegistered();
+      List.of("exited", "reset", "unchecked", "restarted")
+          .forEach(name -> Subject.instance(frozen, name));
+
+      frozen.pause();
+      send(frozen, "/v1/agent/service/deregister/exited?agentless", "").close();
+      try (Socket reset = send(frozen, "/v1/agent/service/deregister/reset?agentless", "")) {
+        reset.setSoLinger(true, 0);
+      }
+      send(frozen, "/v1/agent/check/deregister/service:unchecked?agentless", "").close();
+      try (Socket open = send(frozen, "/v1/agent/service/deregister/restarted?agentless", "")) {
+        timeOut(frozen);
+        Subject.instance(server, "restarted");
+        resume(frozen);
+        assertThat(statusLine(open)).contains("200");
+      }
+
+      Supplier<List<String>> checked =
+          () ->
+              KvJson.tree(server.client().get("/v1/agent/checks?agentless").reply().body())
+                  .findValuesAsText("ServiceID");
+      Await.until(
+          TimeLimits.HANG,
+          () -> checked.get().equals(List.of("restarted")),
+          () -> "only the restarted instance has a check: " + checked.get());
+      assertThat(server.client().get("/v1/catalog/services").reply().body())
+          .contains("unchecked", "restarted")
+          .doesNotContain("exited", "reset");
     }
   }
 

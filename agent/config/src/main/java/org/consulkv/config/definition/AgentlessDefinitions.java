@@ -43,7 +43,8 @@ public final class AgentlessDefinitions {
                 .build()),
         definition.checks().stream().map(AgentlessDefinitions::stored).toList(),
         replacesChecks,
-        registrant);
+        registrant,
+        Duration.ZERO);
   }
 
   /// @throws ApiException if it cannot be agentless
@@ -54,7 +55,7 @@ public final class AgentlessDefinitions {
               + " For a check of this agent's node, add ?agentless=false");
     }
     return new AgentlessRegistration(
-        Optional.empty(), List.of(stored(check)), false, Registrant.UNKNOWN);
+        Optional.empty(), List.of(stored(check)), false, Registrant.UNKNOWN, Duration.ZERO);
   }
 
   private static AgentlessCheck.Definition stored(CheckDefinition check) {

@@ -2,9 +2,11 @@ package org.consulkv.http.agent;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
@@ -74,7 +76,7 @@ public final class AgentlessRequests {
     request.caller().require(toReplace.get());
     change(
         request,
-        registration,
+        registration::withAge,
         () -> {
           request.markChanged();
           if (agent.local().service(id).isPresent()) {
@@ -91,7 +93,7 @@ public final class AgentlessRequests {
   void register(ApiRequest request, CheckDefinition definition) {
     AgentlessRegistration registration = AgentlessDefinitions.of(definition);
     requireNoLocalConflict("", List.of(definition));
-    change(request, registration, request::ok);
+    change(request, registration::withAge, request::ok);
   }
 
   /// Requests for an id that stays in the local state would not reach the agentless instance.
@@ -131,19 +133,22 @@ public final class AgentlessRequests {
     return literal != null && literal.isLoopbackAddress();
   }
 
-  /// Removes an instance if `serviceId` is given, otherwise a check.
+  /// Removes an instance if `serviceId` is given, otherwise a check. Programs send this as they
+  /// exit, so it is executed even if its client has gone. The leader orders it by its age.
   void deregister(ApiRequest request, String serviceId, String checkId) {
     long registrant = RegistrantHeader.of(request).id();
-    var deregistration = new AgentlessOperations.Deregister(serviceId, checkId, registrant);
-    if (registrant != 0 && !serviceId.isEmpty()) {
-      execute(request, deregistration, request::ok); // however late, it removes no successor
-    } else {
-      change(request, deregistration, request::ok);
-    }
+    request.follow(
+        request.detectAbandonment(),
+        _ ->
+            execute(
+                request,
+                new AgentlessOperations.Deregister(serviceId, checkId, registrant, request.delay()),
+                request::ok));
   }
 
   void maintain(ApiRequest request, String id, boolean enable, String reason) {
-    change(request, new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason), request::ok);
+    change(
+        request, _ -> new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason), request::ok);
   }
 
   void heartbeat(ApiRequest request, String id, CheckStatus status, String output) {
@@ -207,16 +212,18 @@ public final class AgentlessRequests {
   }
 
   /// Executes a change of an instance, unless its client has given up. That may have continued
-  /// through another agent, so the change could revive a dead instance or remove a living one. A
+  /// through another agent, so the change could revive a dead instance or hide a living one. A
   /// closed connection alone does not prove it, because some clients never await a response.
-  private void change(ApiRequest request, Action<Void> action, Runnable then) {
+  ///
+  /// @param action takes the time that the request has waited in this agent
+  private void change(ApiRequest request, Function<Duration, Action<Void>> action, Runnable then) {
     request.follow(
         request.detectAbandonment(),
         abandoned -> {
           if (abandoned && request.delay().isPositive()) {
             throw givenUp();
           }
-          execute(request, action, then);
+          execute(request, action.apply(request.delay()), then);
         });
   }
 

@@ -1,10 +1,12 @@
 package org.consulkv.server.discovery.agentless;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.server.discovery.agentless.RecentRegistrations.Subject;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.discovery.checks.TtlMonitor;
@@ -20,6 +22,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Command;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
@@ -134,8 +137,15 @@ public final class AgentlessOperations {
   /// the kind `NOT_FOUND` if it does not exist.
   ///
   /// @param registrant the process that must hold the instance; 0 for any
-  public record Deregister(String serviceId, String checkId, long registrant)
+  /// @param age how long the request has waited in an agent. If a registration was sent in that
+  ///   time, it succeeds without a change, as if it had come first
+  public record Deregister(String serviceId, String checkId, long registrant, Duration age)
       implements RetryableAction.WithoutResult {
+    @Override
+    public void validate() {
+      RecentRegistrations.validate(age);
+    }
+
     @Override
     public void requireSuccess(Outcome outcome) {
       // The command also succeeds if the instance has gone meanwhile.
@@ -170,15 +180,23 @@ public final class AgentlessOperations {
               .orElseThrow(() ->
                   serviceId.isEmpty() ? unknown("check", checkId) : unknown("service", serviceId));
       if (serviceId.isEmpty()) {
-        return context
-            .propose(new CatalogCommand.Deregister(AgentlessNode.NAME, "", checkId, owner))
-            .thenAccept(_ -> {});
+        var command = new CatalogCommand.Deregister(AgentlessNode.NAME, "", checkId, owner);
+        return remove(Subject.check(checkId), command, context);
       }
       InstanceHolders.require(
           AgentlessCheck.holderOf(context.snapshot(), serviceId), registrant, serviceId);
+      var command = new AgentlessCommand.Deregister(serviceId, owner, registrant);
+      return remove(Subject.instance(serviceId), command, context);
+    }
+
+    private CompletableFuture<Void> remove(Subject subject, Command command, Context context) {
       return context
-          .propose(new AgentlessCommand.Deregister(serviceId, owner, registrant))
-          .thenAccept(_ -> {});
+          .capability(RecentRegistrations.class)
+          .hasNewer(subject, age)
+          .thenCompose(isSuperseded ->
+              isSuperseded
+                  ? CompletableFuture.completedFuture(null)
+                  : context.propose(command).thenAccept(_ -> {}));
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.server.discovery.agentless.RecentRegistrations.Subject;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogResources;
 import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
@@ -45,11 +46,13 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// @param service empty to register only a check
 /// @param replacesChecks whether to remove the other checks of the instance
+/// @param age how long the request has waited in an agent; see [RecentRegistrations]
 public record AgentlessRegistration(
     Optional<Service> service,
     List<Definition> checks,
     boolean replacesChecks,
-    Registrant registrant)
+    Registrant registrant,
+    Duration age)
     implements RetryableAction.WithoutResult {
   /// The longest JSON of a definition.
   public static final int MAX_DEFINITION_BYTES = 8192;
@@ -67,6 +70,10 @@ public record AgentlessRegistration(
 
   public AgentlessRegistration {
     checks = List.copyOf(checks);
+  }
+
+  public AgentlessRegistration withAge(Duration other) {
+    return new AgentlessRegistration(service, checks, replacesChecks, registrant, other);
   }
 
   /// The id of the instance that it concerns.
@@ -89,6 +96,7 @@ public record AgentlessRegistration(
         || service.filter(it -> it.name().isEmpty() || it.address().isEmpty()).isPresent()) {
       throw invalid("an agentless instance needs an ID, a Name and an Address");
     }
+    RecentRegistrations.validate(age);
     NameValidator.require(command("", 0));
     service.ifPresent(RegistrationValidator::requireService);
     checks.forEach(this::validate);
@@ -180,6 +188,9 @@ public record AgentlessRegistration(
                 context.caller().id(),
                 CommandProposer.NO_AUTHOR,
                 access.owners());
+    RecentRegistrations recent = context.capability(RecentRegistrations.class);
+    service.ifPresent(it -> recent.add(Subject.instance(it.id()), age, proposal));
+    checks.forEach(it -> recent.add(Subject.check(it.id()), age, proposal));
     return context
         .capability(CatalogReplacements.class)
         .observe(state, AgentlessNode.NAME, service, proposal);

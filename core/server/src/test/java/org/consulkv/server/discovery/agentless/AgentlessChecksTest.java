@@ -290,7 +290,7 @@ class AgentlessChecksTest {
     assertThat(registerWithRoomForOne("a")).isEqualTo(AgentlessOutcome.DONE);
     assertThat(registerWithRoomForOne("b")).isInstanceOf(AgentlessOutcome.TooManyProbes.class);
     assertThat(web.status("b")).isEmpty();
-    node.run(new AgentlessOperations.Deregister("a", "", 0)).join();
+    node.run(new AgentlessOperations.Deregister("a", "", 0, Duration.ZERO)).join();
     assertThat(registerWithRoomForOne("b")).isEqualTo(AgentlessOutcome.DONE);
   }
 

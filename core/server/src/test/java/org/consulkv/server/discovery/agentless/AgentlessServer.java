@@ -49,7 +49,8 @@ final class AgentlessServer {
                 Optional.of(instance(check.serviceId(), address)),
                 List.of(check),
                 false,
-                Registrant.UNKNOWN))
+                Registrant.UNKNOWN,
+                Duration.ZERO))
         .join();
   }
 
