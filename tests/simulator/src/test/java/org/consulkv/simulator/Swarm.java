@@ -9,9 +9,11 @@ import org.consulkv.simulator.fault.ClockJump;
 import org.consulkv.simulator.fault.Compaction;
 import org.consulkv.simulator.fault.Crash;
 import org.consulkv.simulator.fault.Fault;
+import org.consulkv.simulator.fault.LaggingFailover;
 import org.consulkv.simulator.fault.LeaderTransfer;
 import org.consulkv.simulator.fault.Partition;
 import org.consulkv.simulator.fault.Pause;
+import org.consulkv.simulator.fault.Reelection;
 import org.consulkv.simulator.fault.Restore;
 import org.consulkv.simulator.fault.SlowApply;
 import org.consulkv.simulator.machine.SimulationRandom;
@@ -52,8 +54,10 @@ record Swarm(
         new BadNetwork(),
         new BadReplies(),
         new SlowApply(),
+        new LaggingFailover(),
         new Compaction(),
         new LeaderTransfer(),
+        new Reelection(),
         new Restore(),
         new ClockJump());
   }

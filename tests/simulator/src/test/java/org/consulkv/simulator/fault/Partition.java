@@ -1,5 +1,6 @@
 package org.consulkv.simulator.fault;
 
+import java.time.Duration;
 import java.util.List;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.machine.SimulationRandom;
@@ -22,7 +23,11 @@ public final class Partition implements Fault {
     if (directions != 2) {
       cut(operator, others, group);
     }
-    operator.sleep(Fault.duration(operator));
+    // Some last until an agent gives up its streams.
+    operator.sleep(
+        random.chance(0.1)
+            ? random.between(Duration.ofSeconds(30), Duration.ofSeconds(45))
+            : Fault.duration(operator));
     Fault.announce(operator, "ends the partition");
     operator.world().network().reconnect();
   }

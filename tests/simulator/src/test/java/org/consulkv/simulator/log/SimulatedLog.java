@@ -144,6 +144,15 @@ public final class SimulatedLog<R> implements DurableLog<R> {
     applier.stall(time);
   }
 
+  /// Steps down and starts an election at once. Does nothing unless it leads other voters.
+  public void standAgain() {
+    host.soon(() -> {
+      if (leads() && host.disk.last.voters().contains(host.id) && !consensus.isSoleVoter()) {
+        consensus.stand();
+      }
+    });
+  }
+
   /// Ends the process. The other servers see its sockets close, if the network still delivers the
   /// messages of this call. No future completes, and no listener is called.
   public void kill() {

@@ -122,6 +122,39 @@ sealed interface Query {
     }
   }
 
+  /// The checks of a node. Client agents have no view of them, and forward each request.
+  record NodeChecks(String node) implements Query {
+    @Override
+    public String target() {
+      return "/v1/health/node/" + node + "?";
+    }
+
+    @Override
+    public boolean isCacheable() {
+      return false;
+    }
+
+    @Override
+    public Changes changes() {
+      return Changes.NONE;
+    }
+
+    @Override
+    public Content expected(Snapshot state, Predicate<String> readable) {
+      return content(
+          CatalogQueries.nodeChecks(state, WatchSet.NONE, node).value().stream()
+              .filter(_ -> readable.test(node))
+              .map(it -> Map.entry(it.id(), it.status() + " " + it.output())));
+    }
+
+    @Override
+    public Map.Entry<String, String> row(JsonNode element) {
+      return Map.entry(
+          element.path("CheckID").asText(),
+          element.path("Status").asText() + " " + element.path("Output").asText());
+    }
+  }
+
   /// The instances of a service.
   record Instances(String service, Endpoint endpoint) implements Query {
     enum Endpoint {

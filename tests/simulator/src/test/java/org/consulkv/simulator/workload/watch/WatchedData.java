@@ -44,12 +44,13 @@ final class WatchedData {
   Query anyQuery(SimulationRandom random) {
     String folder = prefix + random.pick(List.of("/a/", "/a/", "/a/b"));
     String key = keys().get(random.between(0, 1));
-    return switch (random.between(1, 10)) {
+    return switch (random.between(1, 12)) {
       case 1, 2 -> new Query.Keys(key, Query.Keys.Form.ONE);
       case 3, 4 -> new Query.Keys(folder, Query.Keys.Form.PREFIX);
       case 5 -> new Query.Keys(folder, Query.Keys.Form.NAMES);
       case 6 -> new Query.Keys(folder, Query.Keys.Form.PASSING);
       case 7 -> new Query.Keys(key, Query.Keys.Form.ONE_PASSING);
+      case 8, 9 -> new Query.NodeChecks(random.pick(nodes()));
       default ->
           new Query.Instances(
               anyService(random), random.pick(List.of(Query.Instances.Endpoint.values())));

@@ -95,6 +95,15 @@ final class Watcher extends Follower {
     mode = Mode.choose(random(), query.isCacheable() && style != Style.STREAM_OF_CHANGES);
   }
 
+  /// Creates one that repeats reads which do not block, in this mode.
+  Watcher(Caller caller, Context context, Query query, Access access, Mode mode) {
+    super(caller, context);
+    this.query = query;
+    this.access = access;
+    this.mode = mode;
+    style = Style.READS;
+  }
+
   private Style chooseStyle() {
     if (random().chance(0.6)) {
       return random().chance(0.3) ? Style.READS : Style.BLOCKING_QUERIES;

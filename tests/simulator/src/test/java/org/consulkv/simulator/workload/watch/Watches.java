@@ -47,6 +47,14 @@ public final class Watches implements Workload {
         caller ->
             new Watcher(caller, context, caller.random().pick(queries), access)
                 .follow(caller.random().between(Duration.ofSeconds(5), Duration.ofMinutes(10))));
+    // Neither a view nor an index keeps these from going back, only the agent's latest seen state.
+    callers.repeat(
+        "stale-reader",
+        2,
+        caller -> {
+          var checks = new Query.NodeChecks(caller.random().pick(data.nodes()));
+          new Watcher(caller, context, checks, access, Mode.STALE).follow(Duration.ofSeconds(30));
+        });
   }
 
   /// The token of the callers, which a server that is behind may not know.
