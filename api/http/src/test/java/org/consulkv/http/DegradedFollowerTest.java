@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.ports.LogException;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.engine.settings.AclSettings;
@@ -144,6 +145,21 @@ class DegradedFollowerTest {
 
     agents.log.health().setPeer("leader", new ServerCondition(Cause.NONE, ""));
     assertThat(agents.following.reads().divertsAgents()).isTrue();
+  }
+
+  /// The token may have been created after the follower was cut off.
+  @Test
+  void deniesNoDefaultReadFromAStateThatItCannotConfirm() throws IOException {
+    var acl = new AclSettings(true, false, "dc1", RunningApi.MANAGEMENT);
+    try (var secured = new ForwardingCluster(acl, acl);
+        RawClient client = secured.toFollower()) {
+      secured.log.follow(Duration.ofSeconds(10));
+      secured.log.failWith(LogException.Reason.NO_LEADER);
+      secured.network.disconnect("leader");
+
+      assertThat(client.get("/v1/kv/a?token=new").answer().text()).isEqualTo("No cluster leader");
+      assertThat(client.get("/v1/kv/a?token=new&stale").answer().text()).isEqualTo("ACL not found");
+    }
   }
 
   @Test

@@ -425,6 +425,15 @@ public final class ApiRequest implements Admission {
     return staysHere || ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
   }
 
+  /// The parameters are not parsed yet, so it excludes all that may permit a stale answer.
+  @Override
+  public boolean isLinearizableRead() {
+    return !isWrite()
+        && route.has(Route.Trait.BLOCKING)
+        && placement() == Placement.HEALTHY_SERVER
+        && !ViewedRequests.mayBeStale(this);
+  }
+
   public static ApiException badRequest(String message) {
     return new ApiException(ErrorKind.BAD_REQUEST, message);
   }

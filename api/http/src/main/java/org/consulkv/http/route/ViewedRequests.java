@@ -23,11 +23,17 @@ public final class ViewedRequests {
     QueryString query = request.query();
     return (hasRows || route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED))
         && !query.has("consistent")
+        && (mayBeStale(request) || (hasRows && query.has("index") && !leavesDatacenter(request)));
+  }
+
+  /// Whether a parameter or the agent's configuration may permit a stale answer.
+  static boolean mayBeStale(ApiRequest request) {
+    QueryString query = request.query();
+    return !query.has("consistent")
         && (query.has("cached")
             || query.has("stale")
             || query.has("max_stale")
-            || !request.settings().discoveryMaxStale().isZero()
-            || (hasRows && query.has("index") && !leavesDatacenter(request)));
+            || !request.settings().discoveryMaxStale().isZero());
   }
 
   /// A token that this server does not know may be a local one of the other datacenter, so that one

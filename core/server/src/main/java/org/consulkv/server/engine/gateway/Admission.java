@@ -11,6 +11,11 @@ public interface Admission {
   /// The agents to which the request may be sent unparsed. Its operations can send it further.
   Placement placement();
 
+  /// Whether it is a read that only a current state may answer, and therefore deny.
+  default boolean isLinearizableRead() {
+    return false;
+  }
+
   /// Translates the request into operations and runs them, or answers it if it concerns only this
   /// agent. If it throws a denial, it may be called again with a refreshed token, so it must check
   /// permissions before it has an effect.

@@ -81,8 +81,12 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
       rerouteOrFail(failure);
     } else {
       envelope.audit.retried();
-      // If the refresh fails, the next attempt reports the error of the request itself.
-      with(history.with(TOKEN_REFRESHED)).repeatAfter(refresh.exceptionally(_ -> null));
+      // If the refresh fails, the next attempt reports the error of the request itself. But a
+      // denial by an old state would look like a revocation to a reader that asked for a current
+      // one.
+      boolean needsRefresh = isDenial && admission.isLinearizableRead();
+      with(history.with(TOKEN_REFRESHED))
+          .repeatAfter(needsRefresh ? refresh : refresh.exceptionally(_ -> null));
     }
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.server.engine.gateway;
 
 import java.util.Objects;
 import org.consulkv.server.engine.load.CallerLoad;
+import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
@@ -40,6 +41,14 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
   @Override
   public final Placement placement() {
     return operation().placement();
+  }
+
+  @Override
+  public final boolean isLinearizableRead() {
+    return placement() == Placement.HEALTHY_SERVER
+        && operation().isQuery()
+        && options.consistency() != Consistency.STALE
+        && options.maxLeaderless().isNegative();
   }
 
   @Override
