@@ -121,6 +121,11 @@ abstract class Follower {
     return states.latestAt(contact.horizonNanos(agent).orElse(0));
   }
 
+  /// Whether the last request may have been answered for lack of a leader.
+  final boolean mayHaveLackedLeader() {
+    return contact.mayHaveLackedLeader(openedNanos);
+  }
+
   final Node agent() {
     return agent;
   }

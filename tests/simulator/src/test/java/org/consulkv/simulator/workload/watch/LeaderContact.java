@@ -35,6 +35,9 @@ final class LeaderContact {
   /// For periodic timers, the messages themselves, and the retransmissions of TCP.
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
+  /// A server with this silence may count as having no leader before the next sample.
+  private static final Duration NEARLY_LEADERLESS = DETECTION.minus(SAMPLING);
+
   private final SimulatedCluster cluster;
   private final Network network;
   private List<Object> lastConditions = List.of();
@@ -44,6 +47,7 @@ final class LeaderContact {
 
   private long lastCommitted;
   private long stableSinceNanos;
+  private long leaderlessUntilNanos;
 
   LeaderContact(Caller operator) {
     cluster = operator.cluster();
@@ -57,6 +61,9 @@ final class LeaderContact {
       stableSinceNanos = cluster.world().nowNanos();
     }
     lastConditions = conditions;
+    if (anyServerIsNearlyLeaderless()) {
+      leaderlessUntilNanos = cluster.world().nowNanos() + SAMPLING.toNanos();
+    }
     bounds.clear();
     List<Node> usable = usableServers().toList();
     if (2 * usable.size() > cluster.servers().size()) {
@@ -77,6 +84,19 @@ final class LeaderContact {
       cluster.nodes().forEach(other -> all.add(network.reaches(node.host(), other.host())));
     }
     return all;
+  }
+
+  private boolean anyServerIsNearlyLeaderless() {
+    return cluster.servers().stream()
+        .flatMap(node -> node.server().stream())
+        .anyMatch(server -> server.replica().contact().last().compareTo(NEARLY_LEADERLESS) >= 0);
+  }
+
+  /// Whether a server may have given up on the leader for a request that was sent at this time: one
+  /// has been without a leader since, or the request has waited as long as that takes.
+  boolean mayHaveLackedLeader(long sentNanos) {
+    return sentNanos <= leaderlessUntilNanos
+        || cluster.world().nowNanos() - sentNanos >= DETECTION.toNanos();
   }
 
   private boolean anyServerLags() {
