@@ -13,10 +13,11 @@ import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.ports.Timers;
-import org.jspecify.annotations.Nullable;
 
 /// An event loop of Netty without channels, whose tasks are events of a process.
 ///
@@ -64,18 +65,22 @@ public final class SimulatedEventLoop extends AbstractEventExecutor implements E
 
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-    return new ScheduledTask(task, unit.toNanos(delay), 0);
+    return schedule(Executors.callable(task), delay, unit);
+  }
+
+  @Override
+  public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+    return new ScheduledTask<>(task, unit.toNanos(delay), 0);
   }
 
   @Override
   public ScheduledFuture<?> scheduleWithFixedDelay(
       Runnable task, long first, long delay, TimeUnit unit) {
-    return new ScheduledTask(task, unit.toNanos(first), unit.toNanos(delay));
+    return new ScheduledTask<>(Executors.callable(task), unit.toNanos(first), unit.toNanos(delay));
   }
 
-  private final class ScheduledTask extends DefaultPromise<@Nullable Void>
-      implements ScheduledFuture<@Nullable Void> {
-    private final Runnable task;
+  private final class ScheduledTask<V> extends DefaultPromise<V> implements ScheduledFuture<V> {
+    private final Callable<V> task;
 
     /// 0 for a task that runs once.
     private final long pauseNanos;
@@ -83,7 +88,7 @@ public final class SimulatedEventLoop extends AbstractEventExecutor implements E
     private long dueNanos;
     private Timers.Scheduled timer = () -> {};
 
-    ScheduledTask(Runnable task, long delayNanos, long pauseNanos) {
+    ScheduledTask(Callable<V> task, long delayNanos, long pauseNanos) {
       super(SimulatedEventLoop.this);
       this.task = task;
       this.pauseNanos = pauseNanos;
@@ -96,9 +101,14 @@ public final class SimulatedEventLoop extends AbstractEventExecutor implements E
     }
 
     private void run() {
-      task.run();
+      V result;
+      try {
+        result = task.call();
+      } catch (Exception e) {
+        throw new AssertionError("a scheduled task has failed", e);
+      }
       if (pauseNanos == 0) {
-        trySuccess(null);
+        trySuccess(result);
       } else if (!isCancelled()) {
         runAfter(pauseNanos);
       }
