@@ -251,7 +251,10 @@ final class ChangeStream<K, C> implements Watch {
         case "result" -> throw ConsulException.unsupported("streams of these changes");
         case "error" ->
             throw new ConsulException(
-                (int) event.get("Status").number(), "the stream", event.get("Message").text());
+                (int) event.get("Status").number(),
+                "the stream",
+                event.get("Message").text(),
+                event.get("Kind").text());
         default -> {} // sync, and types of later releases
       }
       if (type.equals("sync") || event.get("Last").isTrue()) {

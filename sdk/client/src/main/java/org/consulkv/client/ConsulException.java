@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// try {
 ///   consul.kv().put("orders/7", "paid");
 /// } catch (ConsulException e) {
-///   switch (e.kind()) {
-///     case UNREACHABLE -> System.out.println("not sent: safe to repeat");
-///     case TIMEOUT, CONNECTION_LOST, SERVER_ERROR -> System.out.println("read the key to know");
-///     default -> throw e;
+///   if (e.mayHaveApplied()) {
+///     System.out.println("read the key to know");
+///   } else if (e.errorKind().equals("no-leader")) {
+///     System.out.println("nothing was changed: try again later");
+///   } else {
+///     throw e;
 ///   }
 /// }
 /// ```
@@ -41,7 +45,7 @@ public final class ConsulException extends RuntimeException {
     /// The agent refused the request with another status below 500. After status 429, nothing was
     /// changed, and the client has repeated the request for as long as its timeout allowed.
     REFUSED,
-    /// Status 500 or above, for example without a leader. A write may have been applied.
+    /// Status 500 or above, for example without a leader. See [ConsulException#mayHaveApplied].
     SERVER_ERROR,
     /// The agent lacks this extension of consul-kv. Nothing was changed.
     UNSUPPORTED,
@@ -58,16 +62,28 @@ public final class ConsulException extends RuntimeException {
 
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int MAX_CAUSES = 32;
+  private static final String KIND_HEADER = "X-Consul-Error-Kind";
 
   private final Kind kind;
   private final int status;
   private final Duration retryAfter;
+
+  /// The headers `X-Consul-Error-Kind` and `X-Consul-Error-Effect`; empty if they were missing.
+  private final String errorKind;
+
+  private final String effect;
+
+  /// The [#errorKind], or a guess for an agent that sends none.
+  private final String likelyKind;
 
   ConsulException(Kind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
     this.status = 0;
     this.retryAfter = Duration.ZERO;
+    this.errorKind = "";
+    this.effect = "";
+    this.likelyKind = "";
   }
 
   private ConsulException(String message, ConsulException cause) {
@@ -75,10 +91,22 @@ public final class ConsulException extends RuntimeException {
     this.kind = cause.kind;
     this.status = cause.status;
     this.retryAfter = cause.retryAfter;
+    this.errorKind = cause.errorKind;
+    this.effect = cause.mayHaveApplied() ? "unknown" : cause.effect;
+    this.likelyKind = cause.likelyKind;
   }
 
   ConsulException(int status, String call, String body) {
-    this(status, call, body, HttpHeaders.of(Map.of(), (name, value) -> true));
+    this(status, call, body, "");
+  }
+
+  /// @param errorKind empty if there is none
+  ConsulException(int status, String call, String body, String errorKind) {
+    this(
+        status,
+        call,
+        body,
+        HttpHeaders.of(Map.of(KIND_HEADER, List.of(errorKind)), (name, value) -> true));
   }
 
   ConsulException(int status, String call, String body, HttpHeaders headers) {
@@ -88,10 +116,13 @@ public final class ConsulException extends RuntimeException {
             + status
             + ": "
             + body.strip()
-            + (status == TOO_MANY_REQUESTS && body.contains("concurrent connections")
+            + (likelyKind(status, body, headers).equals("too-many-connections")
                 ? CONNECTION_LIMIT
                 : ""));
     this.status = status;
+    this.errorKind = headers.firstValue(KIND_HEADER).orElse("");
+    this.effect = headers.firstValue("X-Consul-Error-Effect").orElse("");
+    this.likelyKind = likelyKind(status, body, headers);
     this.retryAfter =
         status == TOO_MANY_REQUESTS
             ? parseRetryAfter(headers.firstValue("Retry-After").orElse("1"))
@@ -100,6 +131,19 @@ public final class ConsulException extends RuntimeException {
         status == 401 || status == 403
             ? Kind.DENIED
             : status < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
+  }
+
+  /// Consul and release 2.1 name no kind. Only this method knows the texts of their errors.
+  private static String likelyKind(int status, String body, HttpHeaders headers) {
+    String named = headers.firstValue(KIND_HEADER).orElse("");
+    if (!named.isEmpty()) {
+      return named;
+    } else if (status == TOO_MANY_REQUESTS && body.contains("concurrent connections")) {
+      return "too-many-connections";
+    } else if (status == 403 && body.contains("no server can check the token")) {
+      return "unverified-token";
+    }
+    return status == 500 && body.contains("Session TTL '") ? "bad-request" : "";
   }
 
   /// RFC 9110, section 10.2.3: seconds or a date. Consul sends neither.
@@ -124,8 +168,29 @@ public final class ConsulException extends RuntimeException {
     return new ConsulException(reaction + ": " + getMessage(), this);
   }
 
+  /// Whether a limit has refused the request before it had an effect.
   boolean isThrottled() {
-    return status == TOO_MANY_REQUESTS;
+    return status == TOO_MANY_REQUESTS && !effect.equals("unknown");
+  }
+
+  /// Whether the agent has declared that the request has changed nothing.
+  boolean isDeclaredHarmless() {
+    return effect.equals("none");
+  }
+
+  /// Whether the agent has refused the request for what it asks, so that any other would too.
+  boolean isRefusedEverywhere() {
+    return likelyKind.equals("refused") || isMistake();
+  }
+
+  /// The API has status 500 for some mistakes of the caller.
+  private boolean isMistake() {
+    return Set.of("bad-request", "forbidden", "unknown-token", "disabled").contains(likelyKind);
+  }
+
+  /// Whether the token may be valid, but the agent reaches no server that could check it.
+  boolean isUnverified() {
+    return likelyKind.equals("unverified-token");
   }
 
   /// The least time before the next request; zero or negative for none.
@@ -133,7 +198,20 @@ public final class ConsulException extends RuntimeException {
     return retryAfter;
   }
 
-  boolean mayHaveApplied() {
+  /// Whether a write may have been applied, or may still be. If not, it is safe to repeat. This
+  /// covers all agents that the client has tried. Consul and release 2.1 do not report it, so it is
+  /// true for each of their errors with status 500 or above.
+  public boolean mayHaveApplied() {
+    return mayHaveAppliedHere()
+        || Stream.of(getSuppressed())
+            .anyMatch(earlier ->
+                earlier instanceof ConsulException attempt && attempt.mayHaveAppliedHere());
+  }
+
+  private boolean mayHaveAppliedHere() {
+    if (!effect.isEmpty()) {
+      return !isDeclaredHarmless();
+    }
     return switch (kind) {
       case TIMEOUT, CONNECTION_LOST, INTERRUPTED, SERVER_ERROR, MALFORMED_RESPONSE -> true;
       case UNREACHABLE, DENIED, REFUSED, UNSUPPORTED, NO_INSTANCE -> false;
@@ -144,11 +222,11 @@ public final class ConsulException extends RuntimeException {
   boolean isTransient() {
     return switch (kind) {
       case UNREACHABLE, TIMEOUT, NO_INSTANCE -> true;
-      // The API has status 500 for this mistake of the caller.
-      case SERVER_ERROR -> !String.valueOf(getMessage()).contains("Session TTL '");
+      case SERVER_ERROR -> !isMistake();
+      case DENIED -> isUnverified();
       case CONNECTION_LOST -> causes(this).noneMatch(CertificateException.class::isInstance);
-      case REFUSED -> isThrottled();
-      case INTERRUPTED, DENIED, UNSUPPORTED, MALFORMED_RESPONSE -> false;
+      case REFUSED -> status == TOO_MANY_REQUESTS;
+      case INTERRUPTED, UNSUPPORTED, MALFORMED_RESPONSE -> false;
     };
   }
 
@@ -177,6 +255,13 @@ public final class ConsulException extends RuntimeException {
   /// The cause of the failure.
   public Kind kind() {
     return kind;
+  }
+
+  /// The agent's name for the cause, such as `no-leader` or `unknown-token`, from the header
+  /// `X-Consul-Error-Kind`. Later releases may add names. It is empty if there was no response, and
+  /// for Consul and release 2.1.
+  public String errorKind() {
+    return errorKind;
   }
 
   /// The HTTP status of the error response; 0 if there was none.

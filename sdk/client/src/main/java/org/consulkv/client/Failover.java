@@ -57,7 +57,8 @@ final class Failover {
           continue;
         }
         attempt.failed(e);
-        if (!isFaultOfAgent(e) || (attempt.writing && e.kind() != Kind.UNREACHABLE)) {
+        if (!isFaultOfAgent(e)
+            || (attempt.writing && e.kind() != Kind.UNREACHABLE && !e.isDeclaredHarmless())) {
           failures.forEach(e::addSuppressed);
           throw e;
         }
@@ -86,7 +87,8 @@ final class Failover {
 
   private static boolean isFaultOfAgent(ConsulException error) {
     return switch (error.kind()) {
-      case UNREACHABLE, TIMEOUT, CONNECTION_LOST, SERVER_ERROR, UNSUPPORTED -> true;
+      case UNREACHABLE, TIMEOUT, CONNECTION_LOST, UNSUPPORTED -> true;
+      case SERVER_ERROR -> !error.isRefusedEverywhere();
       case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE, NO_INSTANCE -> false;
     };
   }
@@ -142,7 +144,8 @@ final class Failover {
       return isLast() || spare.isNegative() ? remaining : wait.plus(spare.dividedBy(2));
     }
 
-    /// Forbids further attempts unless connecting fails, and returns all the remaining time.
+    /// Forbids further attempts unless this one is known to have had no effect, and returns all the
+    /// remaining time.
     Duration beginWrite() {
       writing = true;
       return remaining();

@@ -114,7 +114,7 @@ final class ServiceRegistration implements Registration {
       report(healthy);
       skipsHeartbeat = true;
     } catch (ConsulException e) {
-      if (!e.isTransient()) {
+      if (!e.isTransient() || e.isRefusedEverywhere()) {
         deregister(agents.timeout());
         throw e;
       }
@@ -281,8 +281,11 @@ final class ServiceRegistration implements Registration {
       response.requireOk();
       return !agentless || response.isAgentless(); // an older agent may have a local copy
     } catch (ConsulException e) {
-      // The status for an unknown check depends on the version of Consul.
-      if (e.status() == 404 || (e.status() == 500 && !agentless)) {
+      // The status for an unknown check depends on the version of Consul. A refusal means that
+      // another
+      // type of check has taken the ID.
+      boolean mayBeUnknown = e.errorKind().isEmpty() && e.status() == 500 && !agentless;
+      if (e.status() == 404 || mayBeUnknown || e.errorKind().equals("refused")) {
         return false;
       }
       throw e;

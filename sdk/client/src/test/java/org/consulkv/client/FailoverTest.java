@@ -3,6 +3,7 @@ package org.consulkv.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -67,6 +69,40 @@ class FailoverTest {
     assertFails(Kind.SERVER_ERROR, () -> client.kv().put("a", "2"));
     assertThat(first.requests).containsExactly("PUT /v1/kv/a 1");
     assertThat(second.requests).containsExactly("PUT /v1/kv/a 2");
+  }
+
+  @Test
+  void aWriteWithoutEffectGoesToTheNextAgent() {
+    first.error(500, "no-server", "none");
+    second.answer(200, "true");
+    client.kv().put("a", "1");
+    assertThat(second.requests).containsExactly("PUT /v1/kv/a 1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "500, refused, none",
+    "500, unknown-outcome, unknown",
+    "429, too-many-requests, unknown"
+  })
+  void aWriteIsNotRepeatedIfThatIsUselessOrUnsafe(int status, String kind, String effect) {
+    first.error(status, kind, effect);
+    ConsulException error =
+        catchThrowableOfType(ConsulException.class, () -> client.kv().put("a", "1"));
+    assertThat(error.errorKind()).isEqualTo(kind);
+    assertThat(error.mayHaveApplied()).isEqualTo(effect.equals("unknown"));
+    assertThat(first.requests).hasSize(1);
+    assertThat(second.requests).isEmpty();
+  }
+
+  @Test
+  void aLaterAgentCannotRuleOutTheEffectOfAnEarlierAttempt() {
+    first.error(500, "unknown-outcome", "unknown");
+    second.error(500, "refused", "none");
+    assertThat(
+            catchThrowableOfType(ConsulException.class, () -> client.kv().get("a"))
+                .mayHaveApplied())
+        .isTrue();
   }
 
   @Test
@@ -344,6 +380,17 @@ class FailoverTest {
           exchange.getResponseHeaders().add("X-Consul-Index", "7");
           exchange.sendResponseHeaders(status, 0);
           exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
+        }
+      });
+      return this;
+    }
+
+    ScriptedAgent error(int status, String kind, String effect) {
+      responses.add(exchange -> {
+        try (exchange) {
+          exchange.getResponseHeaders().add("X-Consul-Error-Kind", kind);
+          exchange.getResponseHeaders().add("X-Consul-Error-Effect", effect);
+          exchange.sendResponseHeaders(status, -1);
         }
       });
       return this;

@@ -47,7 +47,8 @@ final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
   }
 
   private static String advice(ConsulException error, ClientSettings settings) {
-    if (error.kind() == ConsulException.Kind.DENIED) {
+    if (error.kind() == ConsulException.Kind.DENIED
+        && !error.errorKind().equals("unverified-token")) {
       return "Set consul-kv.token or consul-kv.token-file to a token that may read these keys";
     }
     return "Start the agent, or check consul-kv.addresses and CONSUL_HTTP_ADDR. "

@@ -59,6 +59,11 @@ public final class Client {
         new Request(config, to.server(), null, new Usage(), method, to.location()).toOtherServer();
   }
 
+  /// Whether requests name a datacenter.
+  public boolean namesDatacenter() {
+    return !config.datacenter().isEmpty();
+  }
+
   /// Creates a GET request. The flags `-stale` and `-datacenter` apply to it.
   ///
   /// @param path percent-encoded, starting with `/v1`
@@ -190,7 +195,7 @@ public final class Client {
     ClientError failed(RequestFailure failure) {
       attempted = true;
       failureListener.accept(failure);
-      return new ClientError(failure.message(), failure.status());
+      return new ClientError(failure.message(), failure.status(), failure.kind());
     }
 
     void addWrite() {

@@ -6,6 +6,7 @@ public final class ClientError extends RuntimeException {
   private static final int OTHER_FAILURE = -1;
 
   private final int status;
+  private final FailureKind kind;
 
   public ClientError(String message) {
     this(message, OTHER_FAILURE);
@@ -13,8 +14,20 @@ public final class ClientError extends RuntimeException {
 
   /// @param status that of the response, or [RequestFailure#NO_RESPONSE]
   public ClientError(String message, int status) {
+    this(
+        message,
+        status,
+        status == RequestFailure.NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER);
+  }
+
+  ClientError(String message, int status, FailureKind kind) {
     super(message, null, false, false);
     this.status = status;
+    this.kind = kind;
+  }
+
+  public FailureKind kind() {
+    return kind;
   }
 
   /// The status of the response; 0 or less if the error has another cause.
@@ -27,9 +40,14 @@ public final class ClientError extends RuntimeException {
     return status == 429;
   }
 
-  /// Whether the connection or the agent has failed, so that another attempt may succeed.
+  /// Whether the connection or the agent has failed, so that another attempt may succeed. That
+  /// includes a refusal with status 500, whose cause may be a node or a check that is about to
+  /// appear.
   public boolean isTransient() {
-    return status == RequestFailure.NO_RESPONSE || status >= 500;
+    return switch (kind) {
+      case BAD_REQUEST, FORBIDDEN, UNKNOWN_TOKEN, DISABLED, EXCLUDED -> false;
+      default -> status == RequestFailure.NO_RESPONSE || status >= 500;
+    };
   }
 
   /// The message, which is never null.

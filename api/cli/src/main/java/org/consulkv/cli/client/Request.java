@@ -272,13 +272,15 @@ public final class Request {
     } catch (IOException e) {
       close(connection);
       String reason = NetError.describe(e, server);
-      throw failed(RequestFailure.NO_RESPONSE, reason, describe() + ": " + reason);
+      throw failed(
+          RequestFailure.NO_RESPONSE, FailureKind.NO_RESPONSE, reason, describe() + ": " + reason);
     }
   }
 
-  ClientError failed(int status, String reason, String message) {
+  ClientError failed(int status, FailureKind kind, String reason, String message) {
     String address = target.unix() ? target.host() : target.hostPort().toString();
-    return usage.failed(new RequestFailure(address, target.tls(), path, status, reason, message));
+    return usage.failed(
+        new RequestFailure(address, target.tls(), path, status, kind, reason, message));
   }
 
   private void recordUse(Response response) {
@@ -427,6 +429,7 @@ public final class Request {
       String header = response.header("Retry-After");
       Duration pause = retryAfter(header);
       if (!request.usage.waitsOutRefusals()
+          || response.header("X-Consul-Error-Effect").equals("unknown")
           || (header.isEmpty() && request.path.matches(HEALTH))
           || pause.compareTo(request.refusalWait.minusNanos(System.nanoTime() - startNanos)) > 0) {
         return false;

@@ -9,6 +9,12 @@ package org.consulkv.cli.client;
 /// @param reason the body of the response, or the error of the network
 /// @param message the text of the [ClientError]
 public record RequestFailure(
-    String address, boolean tls, String path, int status, String reason, String message) {
+    String address,
+    boolean tls,
+    String path,
+    int status,
+    FailureKind kind,
+    String reason,
+    String message) {
   public static final int NO_RESPONSE = 0;
 }

@@ -308,7 +308,10 @@ public final class Response implements AutoCloseable {
                 "See https://www\\.consul\\.io/\\S*#(\\w+)\\.",
                 "Send less, or raise limits.$1 on the agents.");
     return request.failed(
-        status, reason, "Unexpected response code: " + status + " (" + reason + ")");
+        status,
+        FailureKind.of(status, header(FailureKind.HEADER), reason),
+        reason,
+        "Unexpected response code: " + status + " (" + reason + ")");
   }
 
   @Override

@@ -7,14 +7,15 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.json.JsonObject;
 
 /// Says why a request failed and what to do next, for all commands.
 ///
 /// A command only prints the text of a [ClientError], at its end or before a retry, and the hints
-/// follow. A failure that it handles silently gets none. Most causes share a status, so they are
-/// recognized by the phrases that the API keeps stable.
+/// follow. A failure that it handles silently gets none. A response is explained by its
+/// [FailureKind], and a missing one by the error of the network or of TLS.
 public final class Advice {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
   private static final String DOCTOR = "Run \"consul doctor\" to find the cause.";
@@ -95,27 +96,31 @@ public final class Advice {
       return onNoResponse(failure);
     } else if (failure.status() == 403) {
       return onDenial(failure);
-    } else if (says(failure, "HTTP request to an HTTPS server")) {
-      return List.of("The agent expects TLS at this address.", useTls(failure));
-    } else if (says(failure, "No cluster leader")) {
-      return List.of(
-          "The servers have no leader: a majority of them must run and reach each other. Until"
-              + " then, -stale reads what a server has.",
-          DOCTOR);
-    } else if (says(failure, "No known Consul servers")) {
-      return List.of(
-          "The servers are down, or the agent has not joined them (\"consul join ADDRESS\").",
-          DOCTOR);
-    } else if (says(failure, "No path to datacenter")) {
-      return List.of("The agent cannot reach a server in that datacenter.", knownDatacenters());
-    } else if (failure.status() == 429) {
-      return List.of(
-          "This caller has exceeded its share or a limit. Send fewer requests at once, or try again"
-              + " later.");
-    } else if (failure.status() > 501 || says(failure, "rpc error", "timed out", "leadership")) {
-      return List.of("The cluster could not complete the request.", DOCTOR);
     }
-    return List.of(); // The agent's reason says what is wrong with the request.
+    return switch (failure.kind()) {
+      case TLS_REQUIRED -> List.of("The agent expects TLS at this address.", useTls(failure));
+      case ACL_DISABLED ->
+          List.of("ACLs are disabled. Set acl.enabled on all agents, and restart them.");
+      case NO_LEADER ->
+          List.of(
+              "The servers have no leader: a majority of them must run and reach each other. Until"
+                  + " then, -stale reads what a server has.",
+              DOCTOR);
+      case NO_SERVER ->
+          client.namesDatacenter()
+              ? List.of("The agent cannot reach a server in that datacenter.", knownDatacenters())
+              : List.of(
+                  "The servers are down, or the agent has not joined them (\"consul join"
+                      + " ADDRESS\").",
+                  DOCTOR);
+      case TOO_MANY_REQUESTS ->
+          List.of(
+              "This caller has exceeded its share or a limit. Send fewer requests at once, or try"
+                  + " again later.");
+      case OVERLOADED, UNREACHABLE, UNKNOWN_OUTCOME ->
+          List.of("The cluster could not complete the request.", DOCTOR);
+      default -> List.of(); // The agent's reason says what is wrong with the request.
+    };
   }
 
   private List<String> onNoResponse(RequestFailure failure) {
@@ -171,16 +176,16 @@ public final class Advice {
           "A login needs an auth method that accepts the identity, and a binding rule that matches"
               + " it.",
           "Check them with \"consul acl auth-method list\" and \"consul acl binding-rule list\".");
-    } else if (says(failure, "bootstrap no longer allowed")) {
+    } else if (failure.kind() == FailureKind.CONFLICT) {
       return List.of("The first token exists already. Use it with \"consul acl token create\".");
-    } else if (failure.reason().strip().endsWith("ACL not found")) {
+    } else if (failure.kind() == FailureKind.UNKNOWN_TOKEN) {
       return List.of(
           (client.hasToken() ? tokenName() : "No token was given, and the agent's default token")
               + " is unknown: it is mistyped, expired or deleted, or not a SecretID.",
           passToken());
-    } else if (says(failure, "no server can check the token")) {
+    } else if (failure.kind() == FailureKind.UNVERIFIED_TOKEN) {
       return List.of("The token may be valid, but the servers are down or have no leader.", DOCTOR);
-    } else if (!says(failure, "Permission denied") && !failure.reason().isBlank()) {
+    } else if (failure.kind() != FailureKind.FORBIDDEN) {
       return List.of("The agent or a proxy blocks this request. Check the agent's http_config.");
     } else if (!client.hasToken()) {
       return List.of("No token was given.", passToken());

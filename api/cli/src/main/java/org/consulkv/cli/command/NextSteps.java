@@ -10,8 +10,6 @@ final class NextSteps {
   /// Pairs of lines: the phrases of errors, separated by `|`, and their hint.
   private static final List<String> TABLE =
       """
-      ACL support disabled
-      ACLs are disabled. Set acl.enabled on all agents, and restart them.
       No such ACL policy|No such policy
       "consul acl policy list" shows the policies that exist.
       No such ACL role|No such role

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
@@ -81,13 +82,15 @@ public final class Doctor extends ClientCommand {
           && report.has("Findings")) {
         return report;
       }
-      String error =
-          response.status() == 200 ? "the response is not a report" : response.unexpected().text();
-      int invalid = error.indexOf("ignore must be");
-      if (invalid >= 0) {
-        throw new CommandError("Error! -" + error.substring(invalid).replaceFirst("\\)$", ""));
+      if (response.status() == 200) {
+        return unanswered("the response is not a report", 200);
       }
-      return unanswered(error, response.status());
+      ClientError error = response.unexpected();
+      if (error.kind() == FailureKind.BAD_REQUEST && !ignore.all().isEmpty()) {
+        // The agent's reason, in parentheses, starts with the name of the only parameter.
+        throw new CommandError(error.text().replaceFirst("(?s)^.*?\\((.*)\\)$", "Error! -$1"));
+      }
+      return unanswered(error.text(), response.status());
     } catch (ClientError e) {
       return unanswered(e.text(), 0);
     }

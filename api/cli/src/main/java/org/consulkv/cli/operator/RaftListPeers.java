@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
@@ -91,7 +92,7 @@ public final class RaftListPeers extends ClientCommand {
     try {
       return client.get(PATH).sendOk().json();
     } catch (ClientError e) {
-      if (e.text().contains("No cluster leader")) {
+      if (e.kind() == FailureKind.NO_LEADER) {
         try (Response stale = client.get(PATH).param("stale", "").send()) {
           noteUnreachable(stale.status() == 200 ? stale.json() : null, terminal);
         }

@@ -3,9 +3,11 @@ package org.consulkv.cli.services;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
@@ -88,7 +90,7 @@ public final class ServiceRegistration {
     try {
       actual = requested.register(limited, request, service);
     } catch (ClientError e) {
-      if (!e.text().contains("unknown field \"" + GRACE_PERIOD + "\"")) {
+      if (e.kind() != FailureKind.UNKNOWN_FIELD) {
         throw e;
       }
       // HashiCorp Consul has no grace periods, and no activity log that would need them.
@@ -173,7 +175,9 @@ public final class ServiceRegistration {
             // The agent may ignore the parameter, and have a local instance with this ID.
             requested.requireSupport(limited());
           }
-          return isKnown(addressed(Placement.deregistration(limited(), id)).send());
+          return isKnown(
+              addressed(Placement.deregistration(limited(), id)).send(),
+              Set.of(FailureKind.NOT_FOUND));
         },
         failed);
   }
@@ -201,16 +205,19 @@ public final class ServiceRegistration {
     return client.withTimeout(placement == Placement.AGENTLESS ? agentlessTimeout : TIMEOUT);
   }
 
-  /// Returns false if the agent does not know the instance, and throws for other errors.
+  /// Returns false if the agent does not know the TTL check, and throws for other errors. It
+  /// refuses an update if another type of check has taken the ID.
   private static boolean isKnown(Response response) {
+    return isKnown(response, Set.of(FailureKind.NOT_FOUND, FailureKind.REFUSED));
+  }
+
+  private static boolean isKnown(Response response, Set<FailureKind> unknown) {
     if (response.status() == 200) {
       response.close();
       return true;
     }
     ClientError error = response.unexpected();
-    // Old releases of HashiCorp Consul answer with status 500.
-    if (error.status() == 404
-        || (error.status() == 500 && error.text().matches("(?s).*(Unknown|associated TTL).*"))) {
+    if (error.status() == 404 || unknown.contains(error.kind())) {
       return false;
     }
     throw error;

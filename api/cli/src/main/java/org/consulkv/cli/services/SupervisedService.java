@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.process.Presence;
@@ -79,7 +80,7 @@ final class SupervisedService implements AutoCloseable {
     return null;
   }
 
-  private void heartbeat() {
+  void heartbeat() {
     try {
       registration.heartbeat();
     } catch (ClientError e) {
@@ -90,7 +91,7 @@ final class SupervisedService implements AutoCloseable {
 
   /// Ends all requests for good if the error says that a later process has the ID.
   private boolean giveUpIfReplaced(ClientError error) {
-    if (error.status() == 409 && replaced.compareAndSet(false, true)) {
+    if (error.kind() == FailureKind.CONFLICT && replaced.compareAndSet(false, true)) {
       presence.close();
       terminal.error(
           "The instance was replaced, and this program is no longer registered: " + error.text());
@@ -99,22 +100,16 @@ final class SupervisedService implements AutoCloseable {
   }
 
   private static boolean isDenial(ClientError error) {
-    return error.status() == 403 && !error.text().contains("no server can check the token");
+    return error.status() == 403 && error.kind() != FailureKind.UNVERIFIED_TOKEN;
   }
 
-  /// Status 500 is used for both invalid definitions and a cluster without a leader. Status 404
-  /// with an unknown check means that the instance was removed right after its registration.
+  /// A denial may be due to an outage of Consul's servers. An unknown check means that the instance
+  /// was removed right after its registration.
   private static boolean isMistake(ClientError error) {
-    return switch (error.status()) {
-      case 403, 429 -> false;
-      case 404, 500 ->
-          !error
-              .text()
-              .matches(
-                  "(?s).*(leader|Consul servers|may have been|rpc error|No path to datacenter"
-                      + "|Unknown check).*");
-      default -> error.status() > 0 && error.status() < 502;
-    };
+    return error.status() > 0
+        && error.status() != 403
+        && !error.kind().isOutage()
+        && error.kind() != FailureKind.NOT_FOUND;
   }
 
   /// Without a server, HashiCorp Consul refuses a valid token just like an unknown one. In a

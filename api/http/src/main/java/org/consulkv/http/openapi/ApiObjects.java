@@ -185,7 +185,7 @@ final class ApiObjects {
       case KV_SYNC_ENTRY -> fields(STRING, "Key").with(BASE64, "Value").with(UINT64, "Flags");
       case KV_SYNCED -> fields(INT, "Index", "Written", "Deleted");
       case STREAM_EVENT ->
-          fields(STRING, "Type", "ID", "Message", "Node", "ServiceID", "CompleteSince")
+          fields(STRING, "Type", "ID", "Kind", "Message", "Node", "ServiceID", "CompleteSince")
               .with(ApiType.ACTIVITY, "Row")
               .with(UINT64, "Index")
               .with(INT, "Status", "Position", "PrevIndex")

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Progress;
@@ -144,8 +144,8 @@ final class ClusterComparison {
       return response.status() == 200;
     }
     ClientError error = response.unexpected();
-    if (Stream.of("ACL support disabled", "invalid config entry kind", "Connect must be enabled")
-        .noneMatch(error.text()::contains)) {
+    if (!Set.of(FailureKind.ACL_DISABLED, FailureKind.DISABLED, FailureKind.EXCLUDED)
+        .contains(error.kind())) {
       throw error;
     }
     return false;

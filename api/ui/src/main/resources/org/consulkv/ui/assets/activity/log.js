@@ -61,12 +61,11 @@ export function axisStart(log, start, end, firstEvent = end) {
  * @param {(log: Log) => unknown} show
  */
 export function loadedLog(live, show) {
-  const message = live.error?.message ?? "";
-  if (message.startsWith("The activity log is disabled")) {
+  if (live.error?.kind === "disabled") {
     const advice = "To record failures and elections, set this on each server and restart them one by one:";
     return off(advice, "activity { enabled = true }");
   }
-  if (message.startsWith("The activity log is off until")) {
+  if (live.error?.kind === "upgrade-pending") {
     const advice = "It starts when the upgrade is finalized. That prevents a downgrade of the servers:";
     return off(advice, "consul operator upgrade finalize");
   }

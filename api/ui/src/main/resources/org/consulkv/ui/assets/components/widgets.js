@@ -94,7 +94,7 @@ export function problem(error) {
 
 /** @param {unknown} error */
 function explain(error) {
-  if (error instanceof ApiError && error.message.includes("no server can check the token")) {
+  if (error instanceof ApiError && error.kind === "unverified-token") {
     return "This agent cannot check your token while it reaches no leader. Open this page on a server.";
   }
   if (error instanceof ApiError && error.isDenied && error.needs) {

@@ -13,21 +13,40 @@ import { agent, cluster, prefers, token } from "./state.js";
  * @property {AbortSignal} [signal]
  */
 
+/**
+ * The kinds of the errors that servers of release 2.1 report without one. No other code knows the texts of errors.
+ * @type {[RegExp, string][]}
+ */
+const OLDER_ERRORS = [
+  [/no server can check the token/, "unverified-token"],
+  [/Permission denied/, "forbidden"],
+  [/ACL not found/, "unknown-token"],
+  [/UUID must be/, "refused"],
+  [/^(History|The activity log) is disabled|Connect must be enabled/, "disabled"],
+  [/^The activity log is off until/, "upgrade-pending"],
+];
+
+/** Repeating a request does not help after these, although some have status 500. */
+const LASTING_KINDS = ["bad-request", "disabled", "forbidden", "refused", "unknown-token"];
+
+/** @param {Response} response */
+export const kindOf = (response) => response.headers.get("X-Consul-Error-Kind");
+
 export class ApiError extends Error {
   /**
    * @param {number} status 0 if there was no response
    * @param {string} message
    * @param {string} [needs]
+   * @param {string | null} [kind] see kindOf
    */
-  constructor(status, message, needs) {
+  constructor(status, message, needs, kind) {
     super(message || `The agent responded with status ${status}.`);
     this.status = status;
     this.needs = needs;
-    this.isDenied = /Permission denied/.test(message);
-    this.isUnknownToken = status !== 404 && /ACL not found/.test(message);
-    const isInvalid = /UUID must be|Connect must be enabled/.test(message); // these have status 500, as in Consul
-    this.isTemporary =
-      (status === 0 || status === 429 || status >= 500) && !this.isDenied && !this.isUnknownToken && !isInvalid;
+    this.kind = kind ?? (status === 404 ? "not-found" : OLDER_ERRORS.find(([text]) => text.test(message))?.[1]);
+    this.isDenied = this.kind === "forbidden" || this.kind === "unverified-token";
+    this.isUnknownToken = this.kind === "unknown-token";
+    this.isTemporary = (status === 0 || status === 429 || status >= 500) && !LASTING_KINDS.includes(this.kind ?? "");
   }
 }
 
@@ -88,7 +107,7 @@ export async function exchange(request) {
  */
 export async function send(request) {
   const response = await exchange(request);
-  if (!response.ok) throw new ApiError(response.status, await response.text(), request.needs);
+  if (!response.ok) throw new ApiError(response.status, await response.text(), request.needs, kindOf(response));
   return response;
 }
 

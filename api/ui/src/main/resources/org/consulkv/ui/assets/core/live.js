@@ -179,11 +179,11 @@ export class Live {
   }
 
   /** @param {Reply} reply */
-  #accept({ status, text, hasLeader, ageMillis }) {
+  #accept({ status, kind, text, hasLeader, ageMillis }) {
     if (status === 404) {
       this.data = null;
     } else if (status !== 200) {
-      throw new ApiError(status, text, this.#query.needs);
+      throw new ApiError(status, text, this.#query.needs, kind);
     } else if (!this.data || text !== this.#text) {
       this.data = (this.#query.parse ?? JSON.parse)(text);
     }

@@ -12,7 +12,15 @@ const TURN_MILLIS = 500;
 /** Longer than any query waits. Ends queries on dead connections, and those of tabs that crashed. */
 const TIMEOUT_MILLIS = 25_000;
 
-/** @typedef {{ status: number, index: string | null, hasLeader: boolean, ageMillis?: number, text: string }} Reply */
+/**
+ * @typedef {object} Reply
+ * @property {number} status
+ * @property {string | null} [kind] of an error
+ * @property {string | null} index
+ * @property {boolean} hasLeader
+ * @property {number} [ageMillis]
+ * @property {string} text
+ */
 /** @typedef {{ url: string, headers: Record<string, string>, signal: AbortSignal }} PooledQuery */
 
 /** @type {(() => void)[]} */
@@ -26,6 +34,7 @@ let free = CONNECTIONS;
 export async function toReply(response) {
   return {
     status: response.status,
+    kind: response.headers.get("X-Consul-Error-Kind"),
     index: response.headers.get("X-Consul-Index"),
     hasLeader: response.headers.get("X-Consul-KnownLeader") !== "false",
     ageMillis: Number(response.headers.get("X-Consul-LastContact")),

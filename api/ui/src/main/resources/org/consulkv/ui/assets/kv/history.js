@@ -20,7 +20,7 @@ import { agent, notify, token } from "../core/state.js";
 export const SHOWN_VERSIONS = 100;
 
 /** @param {import("../core/live.js").Live<unknown>} live */
-export const isOff = (live) => live.error?.message.startsWith("History is disabled");
+export const isOff = (live) => live.error?.kind === "disabled";
 
 /**
  * Whether the history is on; undefined until that is known, or if the token may not read the key.

@@ -2,7 +2,7 @@
 import { html } from "lit";
 import { openDialog } from "../components/dialog.js";
 import { problem } from "../components/widgets.js";
-import { ApiError, exchange, fetchJson, rule, write } from "../core/api.js";
+import { ApiError, exchange, fetchJson, kindOf, rule, write } from "../core/api.js";
 import { encodePath } from "../core/router.js";
 import { diff } from "./diff.js";
 import { keepsHistory } from "./history.js";
@@ -64,7 +64,7 @@ async function sync({ key, value, flags = "0", ttl, modifyIndex }, message) {
   let Index;
   for (let attempt = 1; ; attempt++) {
     const list = await exchange({ path: `kv/${path}`, params: { keys: "", limit: 1 } });
-    if (!list.ok && list.status !== 404) throw new ApiError(list.status, await list.text(), needs);
+    if (!list.ok && list.status !== 404) throw new ApiError(list.status, await list.text(), needs, kindOf(list));
     if ((await currentIndex(path)) !== modifyIndex) return false;
     try {
       ({ Index } = await write({

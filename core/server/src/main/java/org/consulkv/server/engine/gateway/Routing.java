@@ -184,7 +184,7 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
 
   void requireLocal(Envelope envelope) {
     if (!isLocal(envelope)) {
-      throw new ApiException(ErrorKind.REFUSED, "No path to datacenter");
+      throw new ApiException(ErrorKind.REFUSED, ErrorKind.NO_SERVER, "No path to datacenter");
     }
   }
 
