@@ -23,11 +23,16 @@ public final class Partition implements Fault {
     if (directions != 2) {
       cut(operator, others, group);
     }
-    // Some last until an agent gives up its streams.
-    operator.sleep(
-        random.chance(0.1)
-            ? random.between(Duration.ofSeconds(30), Duration.ofSeconds(45))
-            : Fault.duration(operator));
+    if (random.chance(0.1)) {
+      // An outage that lasts until the agents give up their streams.
+      if (random.chance(0.7)) {
+        nodes.forEach(node ->
+            cut(operator, List.of(node), nodes.stream().filter(it -> !it.equals(node)).toList()));
+      }
+      operator.sleep(random.between(Duration.ofSeconds(30), Duration.ofSeconds(45)));
+    } else {
+      operator.sleep(Fault.duration(operator));
+    }
     Fault.announce(operator, "ends the partition");
     operator.world().network().reconnect();
   }

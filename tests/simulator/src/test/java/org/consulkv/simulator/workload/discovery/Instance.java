@@ -111,7 +111,7 @@ final class Instance {
     int port = programs.newPort();
     String address = operator.process().host().address().getHostAddress();
     ports.add(port);
-    if (send(registration.register(id, address, port))) {
+    if (send(registration.register(id, address, port), true)) {
       backend =
           new Backend(
               programs.start(id + ":" + port), connectivity, registration, id, port, this::agent);
@@ -120,14 +120,14 @@ final class Instance {
   }
 
   private void deregister() {
-    if (send(registration.deregister(id))) {
+    if (send(registration.deregister(id), false)) {
       Objects.requireNonNull(backend).kill();
       enter(State.UNREGISTERED);
     }
   }
 
   private void maintain(boolean enable) {
-    if (!isKey() && send(registration.maintain(id, enable))) {
+    if (!isKey() && send(registration.maintain(id, enable), true)) {
       enter(enable ? State.DRAINING : State.RUNNING);
     }
   }
@@ -156,7 +156,10 @@ final class Instance {
   }
 
   /// Sends a change once, and returns whether it was made.
-  private boolean send(Request request) {
+  ///
+  /// @param isDroppedIfLate whether an agent ignores it for an agentless instance once its client
+  ///   has given up (`docs/reference/agentless.md`)
+  private boolean send(Request request, boolean isDroppedIfLate) {
     World world = operator.world();
     var sent = SentRequest.to(agent(), world);
     Duration timeout = Duration.ofSeconds(operator.random().pick(List.of(1, 15)));
@@ -167,7 +170,8 @@ final class Instance {
       return reply.isOk();
     }
     operator.sleep(SentRequest.TRANSIT);
-    if (registration.kind() == Registration.Kind.AGENTLESS
+    if (isDroppedIfLate
+        && registration.kind() == Registration.Kind.AGENTLESS
         && sent.hasWaitedInAgent(Backend.MIN_DELAY)) {
       world.reached(Situation.REGISTRATION_GIVEN_UP_IN_PAUSED_AGENT);
     } else {
