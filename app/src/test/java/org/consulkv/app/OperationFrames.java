@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.routing.router.CallOptions;
@@ -20,7 +21,8 @@ final class OperationFrames {
             false,
             new OperationsCodec.Fence("", 0),
             0,
-            Optional.empty()));
+            Optional.empty(),
+            Duration.ZERO));
   }
 
   /// Calls the handler of a server directly.

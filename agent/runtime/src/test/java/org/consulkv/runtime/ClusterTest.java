@@ -417,7 +417,8 @@ class ClusterTest {
                             false,
                             new OperationsCodec.Fence("", 0),
                             0,
-                            Optional.empty())));
+                            Optional.empty(),
+                            Duration.ZERO)));
 
     assertThat(send.apply("").join().toUtf8()).contains("Permission denied");
     assertThatThrownBy(send.apply(ROOT)::join).hasMessageContaining("malformed request");
@@ -524,7 +525,8 @@ class ClusterTest {
                   false,
                   new OperationsCodec.Fence("", 0),
                   0,
-                  Optional.empty());
+                  Optional.empty(),
+                  Duration.ZERO);
           var call =
               (RunningCall)
                   methods

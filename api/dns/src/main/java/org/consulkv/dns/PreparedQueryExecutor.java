@@ -41,7 +41,10 @@ record PreparedQueryExecutor(Gateway gateway, CallerId caller, String node, Stri
   @Override
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     // The operation resolves the token itself, because a query may have its own.
-    Envelope anybody = Envelope.of(token, caller, Runnable::run).ignoringToken(true).havingSeen(0);
+    Envelope anybody =
+        Envelope.of(token, caller, Runnable::run)
+            .ignoringToken(true)
+            .with(Envelope.Sender.PAST_BARRIER);
     return gateway
         .execute(anybody, new QueryOperations.Execute(nameOrId, options(asker)), QueryOptions.STALE)
         .<QueryExecutor>thenApply(found -> (_, _, _) -> found)

@@ -73,7 +73,6 @@ import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.acl.Authenticator;
-import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.runtime.Agent;
 import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.upgrade.ClusterUpgrade;
@@ -167,8 +166,7 @@ public final class HttpServer implements AutoCloseable {
                 api.openForwarded(method, target, headers, verified(origin, agent)),
             config.http().maxHeaderBytes(),
             loops,
-            new ReadYourWrites(agent.server(), agent.router().timers()),
-            agent.cluster().seenStates(),
+            agent.cluster().positions(),
             agent.resources(),
             agent.router().timers(),
             new AccessLog(agent.cluster().requestLog()))

@@ -30,13 +30,15 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
+import org.consulkv.routing.router.Positions;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.routing.router.Router.RouterConfig;
 import org.consulkv.routing.router.RpcRateLimiter;
+import org.consulkv.testkit.time.VirtualTime;
 
 /// Connects agents in memory, without sockets.
-final class TestNetwork implements ServerDirectory, RpcClient {
+public final class TestNetwork implements ServerDirectory, RpcClient {
   private final List<ServerInfo> known = new CopyOnWriteArrayList<>();
   private final Map<InetSocketAddress, RpcMethods> services = new ConcurrentHashMap<>();
   private final Map<String, RpcMethods> disconnected = new ConcurrentHashMap<>();
@@ -72,6 +74,11 @@ final class TestNetwork implements ServerDirectory, RpcClient {
   /// Fails the calls that wait, as lost connections would.
   void dropCalls() {
     open.forEach(call -> call.completeExceptionally(new RpcException(Reason.LOST, "closed")));
+  }
+
+  public static Positions positionsOfAClientAgent() {
+    Router router = new TestNetwork().router("dc1", Leadership.NONE, new VirtualTime());
+    return new Positions(router, Optional.empty());
   }
 
   /// The router of an agent in this datacenter.

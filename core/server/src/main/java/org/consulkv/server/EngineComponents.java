@@ -15,10 +15,10 @@ import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.load.TokenLimiter;
+import org.consulkv.server.engine.log.BarrierWait;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.CommandQueue;
 import org.consulkv.server.engine.log.CommandStamper;
-import org.consulkv.server.engine.log.LeaderRetry;
 import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.StateUpgrade;
@@ -62,7 +62,7 @@ final class EngineComponents implements AutoCloseable {
 
     var leaderWait = new LeaderWait(timers, dependencies.random());
     log.onLeaderReady(leaderWait::leaderReady);
-    var retry = new LeaderRetry(clock, leaderWait, config.holdTimeout(), config.limits().held());
+    var retry = new BarrierWait(clock, leaderWait, config.holdTimeout(), config.limits().held());
     reads = new ReadBarrier(log, store, retry);
 
     var capacity =
@@ -75,12 +75,12 @@ final class EngineComponents implements AutoCloseable {
     memory = new MemoryGuard(config.nodeName(), capacity);
     upgrade =
         new StateUpgrade(
-            log, store::snapshot, retry, context.pool(), context.calls(), leaderWait::leaderReady);
+            log, store::snapshot, context.pool(), context.calls(), leaderWait::leaderReady);
     stamper = new CommandStamper(store::snapshot, clock, dependencies.random(), config.limits());
     store.observeClock(dependencies.unlessLoading(stamper::observe));
     var queue =
         new CommandQueue(upgrade::propose, new Account(HeapShare.LOG_QUEUE::bytes), clock, timers);
-    writes = new CommandProposer(log, queue, store::snapshot, memory, upgrade, stamper, retry);
+    writes = new CommandProposer(queue, store::snapshot, memory, upgrade, stamper);
 
     blockingQueries =
         new BlockingQueries(

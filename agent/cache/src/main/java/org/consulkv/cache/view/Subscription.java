@@ -198,7 +198,7 @@ final class Subscription<E> {
   /// Whether the agent has seen a state with this index, and the view is from an earlier one.
   boolean isBehind(long index) {
     return known.stateIndex() < index
-        && index <= context.cluster().seenStates().of(key.datacenter()).index();
+        && index <= context.cluster().positions().of(key.datacenter()).index();
   }
 
   /// The copy with its present age; null if there is none that may be used without a server.

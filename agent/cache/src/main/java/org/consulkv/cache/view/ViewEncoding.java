@@ -161,7 +161,8 @@ final class ViewEncoding {
                     view.filtered(),
                     view.provenance(),
                     Optional.empty(),
-                    "")));
+                    "",
+                    0)));
   }
 
   private static <E> Optional<Object> result(View<E> view) {

@@ -34,7 +34,7 @@ import org.consulkv.registry.local.LocalState;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.Reply;
-import org.consulkv.routing.router.SeenStates.SeenState;
+import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.routing.router.Timelines;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -513,8 +513,9 @@ public final class Views implements AutoCloseable {
           Provenance from = it.provenance();
           context
               .cluster()
-              .seenStates()
-              .add(new SeenState(key.datacenter(), from.cluster(), from.stateIndex(), true));
+              .positions()
+              .add(
+                  ReplyHeader.of(key.datacenter(), from.cluster(), from.stateIndex(), true), false);
           if (subscriptions.putIfAbsent(key, subscription) == null) {
             changed(subscription);
             invalidation

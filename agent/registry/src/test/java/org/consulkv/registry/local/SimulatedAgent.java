@@ -71,7 +71,7 @@ public final class SimulatedAgent {
     server =
         Server.start(
             log, store, time, time, randomSource, ServerConfig.of("node1", ID, "dc1", "127.0.0.1"));
-    cluster = RegistryOperations.alone(server);
+    cluster = RegistryOperations.alone(server, time);
     catalog = RegistryOperations.catalog(cluster);
     ServerConfig config = server.config();
     Node node =

@@ -12,14 +12,15 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.telemetry.log.RequestLog;
+import org.consulkv.testkit.time.VirtualTime;
 
 /// Connects the remote operations of this module to a [FakeCluster].
 public final class RegistryOperations {
   private RegistryOperations() {}
 
   /// The remote operations of a server that has no peers.
-  public static Cluster alone(Server server) {
-    var network = new FakeCluster();
+  public static Cluster alone(Server server, VirtualTime time) {
+    var network = new FakeCluster(time);
     network.leads = true;
     return operations(network.router(1, 100), Optional.of(server), new RpcMethods());
   }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.KeyringOperations;
@@ -18,11 +17,12 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.AgentCalls;
 import org.consulkv.routing.router.CallWorkers;
-import org.consulkv.routing.router.RoutedCall;
+import org.consulkv.routing.router.DirectCall;
 import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
@@ -97,11 +97,14 @@ public final class DatacenterKeyrings implements KeyringOperations {
   }
 
   private CompletableFuture<KeyringReport> otherDatacenter(String other, KeyringRequest request) {
-    Bytes encoded = KEYRING.encodeRequest(request);
     // Repeating the call is harmless: installing an existing key has no effect.
-    RoutedCall routedCall = new RoutedCall(KEYRING.name(), encoded, true, TIMEOUT, router.nanos());
-    return router
-        .toDatacenter(other, routedCall)
+    return DirectCall.send(
+            router,
+            new Destination.Datacenter(other),
+            true,
+            KEYRING.name(),
+            KEYRING.encodeRequest(request),
+            TIMEOUT)
         .thenApply(KEYRING::decodeResponse)
         .exceptionally(e -> {
           Throwable cause = e.getCause() == null ? e : e.getCause();

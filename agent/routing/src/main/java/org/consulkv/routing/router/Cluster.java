@@ -6,38 +6,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.OperationsCodec.Fence;
-import org.consulkv.routing.router.OperationsCodec.OperationCall;
-import org.consulkv.routing.router.OperationsCodec.OperationReply;
 import org.consulkv.routing.router.RemoteOperation.Trait;
-import org.consulkv.routing.router.SeenStates.SeenState;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
-import org.consulkv.server.engine.error.UnusableStateException;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Operation;
-import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.codec.MessageReader;
 import org.consulkv.telemetry.log.RequestLog;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +53,8 @@ public final class Cluster {
 
   private final Router router;
   private final RequestLog requestLog;
-  private final SeenStates seen;
+  private final Positions positions;
+  private final RoutedOperation.Parts parts;
   private final RetryableWrites retryable;
   private final Timelines timelines = new Timelines();
   private final CallWorkers workers;
@@ -90,10 +78,6 @@ public final class Cluster {
     void replied(String datacenter, String token, Provenance provenance, boolean isRevoked);
   }
 
-  /// One execution of an operation.
-  record Call<O extends Operation, R extends @Nullable Object>(
-      RemoteOperation<O, R> declared, O operation, CallOptions options, Origin origin) {}
-
   /// @param server empty on a client agent
   /// @param methods those that client agents may call
 
@@ -106,7 +90,7 @@ public final class Cluster {
     this.requestLog = requestLog;
     this.router = router;
     this.workers = workers;
-    seen = new SeenStates(router.datacenter(), server);
+    positions = new Positions(router, server);
     retryable = new RetryableWrites(router, server, methods);
     handler =
         server
@@ -116,8 +100,10 @@ public final class Cluster {
                     methods,
                     workers,
                     requestLog,
+                    router::nanos,
                     1 + router.randomSource().below(Long.MAX_VALUE)))
             .orElse(null);
+    parts = new RoutedOperation.Parts(router, positions, workers, handler);
   }
 
   /// Lets this agent send these operations. A server also runs them for other agents.
@@ -129,7 +115,7 @@ public final class Cluster {
       RemoteOperation<O, R> declared) {
     declarations.put(declared.method().request().type(), declared);
     if (handler != null) {
-      handler.add(declared, call -> route(handler, call));
+      handler.add(declared, this::route);
     }
   }
 
@@ -142,8 +128,8 @@ public final class Cluster {
     return requestLog;
   }
 
-  public SeenStates seenStates() {
-    return seen;
+  public Positions positions() {
+    return positions;
   }
 
   public RetryableWrites retryableWrites() {
@@ -204,7 +190,7 @@ public final class Cluster {
     var result = new CompletableFuture<Reply<R>>();
     String datacenter = isRemote(options) ? options.datacenter() : "";
     Timelines.Known before = timelines.known(datacenter);
-    SeenState seenBefore = seen.of(datacenter);
+    ReplyHeader seenBefore = positions.of(datacenter);
     CallOptions sent = options.query().blocks() ? options.after(before.process()) : options;
     AsyncErrors.whenDone(
         AsyncErrors.<Reply<R>>attempt(
@@ -239,12 +225,12 @@ public final class Cluster {
       Operation query,
       CallOptions options,
       Timelines.Known before,
-      SeenState seenBefore,
+      ReplyHeader seenBefore,
       Provenance answer) {
     String datacenter = isRemote(options) ? options.datacenter() : "";
     boolean isConfirmed = options.query().consistency() != Consistency.STALE;
     if (isConfirmed) {
-      seen.correct(seenBefore, answer);
+      positions.correct(seenBefore, answer);
     }
     boolean needsConfirmation = timelines.answered(datacenter, before, answer, isConfirmed);
     if (options.query().blocks()) {
@@ -283,221 +269,26 @@ public final class Cluster {
       CallOptions options,
       Fence fence,
       CompletableFuture<?> result) {
-    if (!declared.has(Trait.RETRYABLE)
-        || isRemote(options)
-        || (declared.retryableSince != 0 && router.hasServerBefore(declared.retryableSince))) {
-      return start(declared, operation, options, fence, null, result);
+    boolean isRemote = isRemote(options);
+    boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote;
+    var origin = new Origin(RpcPeer.SELF, false, isServer, fence, 0, Deadline.NONE, result);
+    var call = new Call<>(declared, operation, isRemote ? options : options.in(""), origin, null);
+    if (isRemote || declared.has(Trait.RESOLVES_TOKEN)) {
+      return RoutedOperation.start(parts, call, AuditTrail.NONE);
     }
-    return retryable
-        .begin(router.nanos())
-        .thenCompose(write ->
-            retrying(
-                write, receipt -> start(declared, operation, options, fence, receipt, result)));
+    boolean isRetryable =
+        declared.has(Trait.RETRYABLE)
+            && (declared.retryableSince == 0 || !router.hasServerBefore(declared.retryableSince));
+    return isRetryable
+        ? retryable.begin().thenCompose(attempt -> route(call.attempting(attempt)))
+        : route(call);
   }
 
-  private static <T> CompletableFuture<T> retrying(
-      RetryableWrite write, Function<@Nullable AttemptReceipt, CompletableFuture<T>> run) {
-    return AsyncErrors.attempt(() -> run.apply(write.receipt()))
-        .exceptionallyCompose(failure -> {
-          var again = new CompletableFuture<Boolean>();
-          write.recover(
-              failure, CallerId.SYSTEM, () -> again.complete(true), again::completeExceptionally);
-          return again.thenCompose(_ -> retrying(write, run));
-        });
-  }
-
-  private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> start(
-      RemoteOperation<O, R> declared,
-      O operation,
-      CallOptions options,
-      Fence fence,
-      @Nullable AttemptReceipt receipt,
-      CompletableFuture<?> result) {
-    boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote(options);
-    var call =
-        new Call<>(
-            declared,
-            operation,
-            isRemote(options) ? options : options.in(""),
-            new Origin(RpcPeer.SELF, false, isServer, fence, 0, receipt, result));
-    if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
-      return toServer(call);
-    }
-    return isRemote(options) ? toDatacenter(call) : route(handler, call);
-  }
-
-  /// Decides on a server where an operation runs, whichever agent has started it.
+  /// A server admits each call for this datacenter, and each that it receives.
   private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> route(
-      OperationHandler here, Call<O, R> call) {
-    return here.admit(
-        call,
-        trail -> {
-          if (isRemote(call.options())) {
-            return toDatacenter(call);
-          }
-          Supplier<CompletableFuture<Reply<R>>> local = () -> here.run(call, trail);
-          if (call.origin().isInquiry()) {
-            return local.get();
-          }
-          if (call.operation().placement() == Placement.LEADER && !router.leads()) {
-            return toLeader(call, local);
-          }
-          return local
-              .get()
-              .exceptionallyCompose(failure -> {
-                if (UnusableStateException.caused(failure)) {
-                  return call.origin().isSelf()
-                      ? toServer(call)
-                      : CompletableFuture.failedFuture(failure);
-                }
-                return call.declared().has(Trait.MAY_NEED_LEADER) && LogErrors.isNoLeader(failure)
-                    ? toLeader(call, local)
-                    : CompletableFuture.failedFuture(failure);
-              });
-        });
-  }
-
-  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toServer(Call<?, R> call) {
-    CompletableFuture<Bytes> answer = router.toServer(encode(call, call.options(), false));
-    return received(call, retryable.endingWithTerm(call.origin().attempt(), answer));
-  }
-
-  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toDatacenter(Call<?, R> call) {
-    String datacenter = call.options().datacenter();
-    if (!router.knows(datacenter)) {
-      throw new OutageException.UnknownDatacenter();
-    }
-    call.origin().beginWait(call.operation().isQuery());
-    return received(
-        call, router.toDatacenter(datacenter, encode(call, call.options().in(""), false)));
-  }
-
-  /// @param local runs instead if this server becomes the leader
-  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toLeader(
-      Call<?, R> call, Supplier<CompletableFuture<Reply<R>>> local) {
-    if (call.origin().isForwarded()) {
-      throw new ApiException(ErrorKind.NO_LEADER, "not the leader");
-    }
-    if (!call.origin().isSelf() && seen.isLeaderless()) { // the caller may reach a leader
-      throw new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
-    }
-    return call.origin()
-        .cancels(
-            retryable.endingWithTerm(
-                call.origin().attempt(), router.toLeader(encode(call, call.options(), true))))
-        .thenCompose(answer -> answer.map(bytes -> decode(call, bytes)).orElseGet(local));
-  }
-
-  private <O extends Operation> RoutedCall encode(
-      Call<O, ?> call, CallOptions options, boolean isForwarded) {
-    RemoteOperation<O, ?> declared = call.declared();
-    Bytes operation = declared.method().encodeRequest(call.operation());
-    Origin origin = call.origin();
-    long seenIndex = Math.max(origin.seenIndex(), seen.of(call.options().datacenter()).index());
-    Bytes request =
-        OperationHandler.FRAME.encodeRequest(
-            new OperationCall(
-                options,
-                operation,
-                isForwarded,
-                origin.isServer(),
-                origin.fence(),
-                seenIndex,
-                Optional.ofNullable(origin.attempt())));
-    if (request.length() > declared.maxRequestBytes) {
-      throw new ApiException(
-          ErrorKind.TOO_LARGE, "the request is too large for an RPC to a server");
-    }
-    boolean isQuery = call.operation().isQuery();
-    // An action may wait for another datacenter.
-    boolean isPrompt =
-        (call.operation() instanceof Read<?> || declared.has(Trait.PROMPT))
-            && !options.query().blocks();
-    var routed =
-        new RoutedCall(
-                declared.method().name(),
-                request,
-                origin.receipt() == null
-                    ? isQuery || declared.has(Trait.IDEMPOTENT)
-                    : origin.isInquiry(),
-                declared.timeout.plusNanos(options.query().waitNanos()),
-                router.nanos(),
-                _ -> isPrompt)
-            .indirect(isRemote(options) || call.operation().mayFailOver());
-    if (isQuery) {
-      // The server that calls another datacenter chooses among the servers there.
-      boolean choosesServer = !isRemote(options);
-      routed =
-          routed.asQuery(
-              new RoutedCall.Query(
-                  options.query().blocks(),
-                  () -> request,
-                  answer -> choosesServer && isLeaderless(answer)));
-    }
-    return options.holds() ? routed : routed.withoutWaiting();
-  }
-
-  private static boolean isLeaderless(Bytes answer) {
-    return OperationHandler.FRAME.decodeResponse(answer).provenance().contact().isLeaderless();
-  }
-
-  private <R extends @Nullable Object> CompletableFuture<Reply<R>> received(
-      Call<?, R> call, CompletableFuture<Bytes> answer) {
-    return call.origin().cancels(answer).thenCompose(bytes -> decode(call, bytes));
-  }
-
-  /// A long reply counts as input until its callbacks have run, because the replies to many calls
-  /// can arrive faster than they are decoded. So does all that is decoded from it meanwhile.
-  private <R extends @Nullable Object> CompletableFuture<Reply<R>> decode(
-      Call<?, R> call, Bytes answer) {
-    Executor worker = workers.of(RpcPeer.SELF);
-    if (answer.length() <= MemoryBudget.SMALL_BYTES) {
-      Reply<R> reply = reply(call, answer);
-      return call.declared().isShort.test(reply.value())
-          ? CompletableFuture.completedFuture(reply)
-          : CompletableFuture.supplyAsync(() -> reply, worker);
-    }
-    var memory = new ReplyMemory(call.declared(), answer.length());
-    var decoded = new CompletableFuture<Reply<R>>();
-    worker.execute(() -> {
-      try {
-        MessageReader.metered(
-            memory::addDecoded,
-            () -> {
-              var _ = decoded.completeAsync(() -> reply(call, answer), Runnable::run);
-            });
-      } finally {
-        memory.end();
-      }
-    });
-    return decoded;
-  }
-
-  private <R extends @Nullable Object> Reply<R> reply(Call<?, R> call, Bytes answer) {
-    OperationReply reply = OperationHandler.FRAME.decodeResponse(answer);
-    if (handler == null) {
-      router.leaderReported(server -> server.id().equals(reply.leader()));
-    }
-    if (reply.failure().isPresent()) {
-      throw RemoteFailure.toException(reply.failure().get(), reply.provenance());
-    }
-    Provenance from = reply.provenance();
-    var state =
-        new SeenState(
-            call.options().datacenter(),
-            from.cluster(),
-            from.stateIndex(),
-            from.contact().isLeaderless());
-    if (call.operation().isQuery()) {
-      seen.add(state);
-    } else {
-      seen.addWritten(state);
-    }
-    return new Reply<>(
-        call.declared().method().decodeResponse(reply.result()),
-        reply.index(),
-        reply.filtered(),
-        reply.provenance(),
-        answer.length());
+      Call<O, R> call) {
+    return handler == null
+        ? RoutedOperation.start(parts, call, AuditTrail.NONE)
+        : handler.admit(call, trail -> RoutedOperation.start(parts, call, trail));
   }
 }

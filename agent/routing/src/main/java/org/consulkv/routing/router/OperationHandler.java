@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -18,7 +19,6 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
-import org.consulkv.routing.router.Cluster.Call;
 import org.consulkv.routing.router.OperationsCodec.Fence;
 import org.consulkv.routing.router.OperationsCodec.OperationCall;
 import org.consulkv.routing.router.OperationsCodec.OperationReply;
@@ -30,13 +30,18 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.consulkv.server.engine.gateway.Charge;
+import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Envelope.Sender;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.NoOutcomeException;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplayedException;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.ConditionalRead;
 import org.consulkv.server.engine.operation.Operation;
@@ -77,13 +82,20 @@ public final class OperationHandler {
   private final RpcMethods methods;
   private final RequestLog requestLog;
   private final CallWorkers workers;
+  private final LongSupplier nanos;
 
   /// The waiting calls of other agents that are no views. Every agent has some, so ending them lets
   /// it learn of a purge at once.
   private final OpenCalls<ParkedQuery> standing = new OpenCalls<>();
 
   OperationHandler(
-      Server server, RpcMethods methods, CallWorkers workers, RequestLog requestLog, long process) {
+      Server server,
+      RpcMethods methods,
+      CallWorkers workers,
+      RequestLog requestLog,
+      LongSupplier nanos,
+      long process) {
+    this.nanos = nanos;
     this.process = process;
     this.requestLog = requestLog;
     this.server = server;
@@ -122,8 +134,8 @@ public final class OperationHandler {
         && !declared.has(Trait.ANY_DATACENTER)) {
       throw new RpcException(RpcException.Reason.REFUSED, "the call cannot leave its datacenter");
     }
-    AttemptReceipt receipt = frame.attempt().map(AttemptReceipt::new).orElse(null);
-    if (receipt != null
+    WriteAttempt attempt = frame.attempt().orElse(null);
+    if (attempt != null
         && !(declared.has(Trait.RETRYABLE) && frame.options().datacenter().isEmpty())) {
       throw new RpcException(RpcException.Reason.REFUSED, "the call cannot be retried");
     }
@@ -135,14 +147,14 @@ public final class OperationHandler {
             frame.asServer(),
             frame.fence(),
             frame.seenIndex(),
-            receipt,
+            Deadline.after(frame.timeLeft(), nanos.getAsLong(), running::isCancelled),
             running);
     CallAllowance allowance = CallAllowance.current();
     Supplier<CompletableFuture<Bytes>> start =
         () -> {
           O operation = declared.method().decodeRequest(frame.operation());
           return route
-              .apply(new Call<>(declared, operation, frame.options(), origin))
+              .apply(new Call<>(declared, operation, frame.options(), origin, attempt))
               .thenCompose(reply -> {
                 Executor executor =
                     declared.isShort.test(reply.value()) ? Runnable::run : workers.of(peer);
@@ -153,16 +165,19 @@ public final class OperationHandler {
     return RpcErrors.translated(
         AsyncErrors.attempt(() -> schedule(declared, frame, peer, start))
             .exceptionally(failure -> {
-              if (receipt != null
-                  && !receipt.isConclusive()
-                  && !(AsyncErrors.cause(failure) instanceof AttemptRefusedException)) {
-                throw receipt.rejection();
+              if (attempt != null && attempt.isInquiry() && !decidesInquiry(failure)) {
+                throw NoOutcomeException.rejection(NoOutcomeException.isFinal(failure));
               }
               OperationReply reply = RemoteFailure.toReply(failure);
               methods.decorator().callRefused();
               return FRAME.response().toBytes(reply); // also if the result had no room
             }),
         running);
+  }
+
+  private static boolean decidesInquiry(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof ReplayedException || cause instanceof AttemptRefusedException;
   }
 
   /// Starts a call on this thread, or on a worker if it is long or costly. A long request that
@@ -180,14 +195,15 @@ public final class OperationHandler {
           : start.get();
     }
     String token = frame.options().token();
-    Envelope envelope = Envelope.of(token, peer, workers.of(peer)).countedElsewhere();
-    if (!declared.has(Trait.UNLIMITED)) { // a denial here never reaches the limit in admit
-      envelope.limitedAs(declared.method().name(), true);
-    }
+    Charge charge = // a denial here never reaches the limit in admit
+        declared.has(Trait.UNLIMITED)
+            ? Charge.exempt()
+            : Charge.limited(declared.method().name(), true);
+    Envelope envelope = workers.envelope(token, peer).with(charge.countedElsewhere());
     Provenance arrival = server.provenance(null);
     return reportingRevocation(
             server.gateway().execute(envelope, new RequirePermission(permitted)), token, arrival)
-        .thenCompose(_ -> workers.compose(envelope.callerId(), start));
+        .thenCompose(caller -> workers.compose(caller, start));
   }
 
   /// A read whose reply has no room is an overload, which the client may retry, and no failure of
@@ -219,7 +235,8 @@ public final class OperationHandler {
                 reply.filtered(),
                 reply.provenance(),
                 Optional.empty(),
-                server.leader().orElse("")),
+                server.leader().orElse(""),
+                server.gateway().term()),
             out);
     return Bytes.owning(out.toByteArray());
   }
@@ -244,7 +261,7 @@ public final class OperationHandler {
           Envelope arrival =
               Envelope.of("", peer, workers.of(peer))
                   .ignoringToken(true)
-                  .limitedAs(method, !operation.isQuery());
+                  .with(Charge.limited(method, !operation.isQuery()));
           return server.gateway().authenticate(arrival).thenCompose(_ -> next.apply(trail));
         };
     if (declared.has(Trait.UNAUDITED)) {
@@ -264,7 +281,7 @@ public final class OperationHandler {
       Fence fence = call.origin().fence();
       return server
           .capability(LeaderFences.class)
-          .admit(fence.node(), fence.value(), () -> new Execution<>(call).start(trail));
+          .admit(fence.node(), fence.value(), () -> new Execution<>(call, trail).start());
     }
     if (server.replica().contact().isLeaderless()) { // the caller may reach a leader
       return CompletableFuture.failedFuture(noLeader());
@@ -278,7 +295,7 @@ public final class OperationHandler {
         .exceptionallyCompose(failure ->
             CompletableFuture.failedFuture(
                 new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, failure)))
-        .thenCompose(_ -> new Execution<>(call).start(trail));
+        .thenCompose(_ -> new Execution<>(call, trail).start());
   }
 
   /// Adds the state to the error for an unknown token. The same error may be about another token,
@@ -322,45 +339,65 @@ public final class OperationHandler {
     private final CallOptions options;
     private final Origin origin;
     private final boolean usesToken;
+    private final Envelope envelope;
 
-    Execution(Call<?, R> call) {
+    /// As of the last pass through the gateway; null before the first.
+    private volatile @Nullable Caller caller;
+
+    Execution(Call<?, R> call, AuditTrail trail) {
       declared = call.declared();
       operation = call.operation();
       options = call.options();
       origin = call.origin();
       usesToken = !origin.isServer() && !declared.has(Trait.IGNORES_TOKEN);
+      envelope = envelope(call.attempt(), trail);
     }
 
     /// A wait that ends for lack of a leader continues on another server, also that of this
     /// server's own agent.
-    private Envelope envelope(AuditTrail trail) {
-      Envelope envelope = ofCaller(trail).attempting(origin.receipt());
-      if (!origin.isSelf()) {
-        envelope.sentByAgent(origin.seenIndex());
-      }
-      return options.needsLeader()
-          ? envelope.endingStaleWaits(_ -> true)
-          : envelope.endingStaleWaits();
+    private Envelope envelope(@Nullable WriteAttempt attempt, AuditTrail trail) {
+      Executor worker = workers.of(origin.peer());
+      Envelope plain =
+          origin.isServer()
+              ? Envelope.of(Caller.SYSTEM, worker)
+              : Envelope.of(options.token(), origin.peer(), worker)
+                  .auditedBy(trail)
+                  .ignoringToken(!usesToken)
+                  .guardedBy(found -> caller = found);
+      Sender sender = origin.isSelf() ? plain.sender() : Sender.agent(origin.seenIndex());
+      Charge charge = plain.records().charge();
+      return new Envelope(
+          plain.credentials(),
+          sender.endingStaleWaits(options.needsLeader() ? _ -> true : Sender::hasWaitedEnough),
+          Envelope.Target.HERE,
+          origin.deadline(),
+          attempt,
+          new Envelope.Records(
+              plain.records().audit(),
+              trace(),
+              declared.has(Trait.RESOLVES_TOKEN) ? charge.countedElsewhere() : charge),
+          worker);
     }
 
-    private Envelope ofCaller(AuditTrail trail) {
-      Executor worker = workers.of(origin.peer());
-      if (origin.isServer()) {
-        return Envelope.of(Caller.SYSTEM, worker);
+    /// Only writes are traced: the reads of agents wait by design, for changes or for a leader.
+    private RequestTrace trace() {
+      if (operation.isQuery() || operation.placement() != Placement.LEADER) {
+        return RequestTrace.NONE;
       }
-      Envelope envelope =
-          Envelope.of(options.token(), origin.peer(), worker)
-              .auditedBy(trail)
-              .ignoringToken(!usesToken);
-      return declared.has(Trait.RESOLVES_TOKEN) ? envelope.countedElsewhere() : envelope;
+      RequestTrace trace = RequestTrace.ofCall();
+      AsyncErrors.whenDone(
+          result,
+          (_, _) ->
+              requestLog.finishCall(trace, declared.method().name(), origin.peer().address()));
+      return trace;
     }
 
     /// The permissions are those of the call's own token, or none.
-    private Provenance provenance(Envelope envelope) {
-      return server.provenance(usesToken ? envelope.caller() : null).withProcess(process);
+    private Provenance provenance() {
+      return server.provenance(usesToken ? caller : null).withProcess(process);
     }
 
-    CompletableFuture<Reply<R>> start(AuditTrail trail) {
+    CompletableFuture<Reply<R>> start() {
       Provenance arrival = server.provenance(null);
       // An older state could lack the token, and its denial would count as a revocation.
       boolean isBehind = options.known().stateIndex() > arrival.stateIndex();
@@ -368,8 +405,7 @@ public final class OperationHandler {
         result.completeExceptionally(noLeader());
       } else {
         QueryOptions asked = options.query();
-        attempt(
-            envelope(trail),
+        execute(
             arrival,
             isBehind ? Consistency.DEFAULT : asked.consistency(),
             Math.clamp(asked.waitNanos(), 0, MAX_WAIT_NANOS));
@@ -379,10 +415,9 @@ public final class OperationHandler {
           operation.isQuery() ? origin.cancels(result) : result, options.token(), arrival);
     }
 
-    /// @param before the state from which the attempt starts
+    /// @param before the state from which it starts
     @SuppressWarnings("unchecked") // the factories of declarations match operations with results
-    private void attempt(
-        Envelope envelope, Provenance before, Consistency consistency, long waitNanos) {
+    private void execute(Provenance before, Consistency consistency, long waitNanos) {
       QueryOptions asked = options.query();
       var query =
           new QueryOptions(
@@ -396,14 +431,9 @@ public final class OperationHandler {
               waitNanos == 0 || declared.beforeDecoding != null ? 0 : HeapSize.of(operation));
 
       switch (operation) {
-        case ConditionalRead<?, ?> read ->
-            readChanges(envelope, before, (ConditionalRead<?, R>) read, query);
-        case Read<?> read ->
-            read(envelope, (Read<R>) read, query, found -> complete(envelope, before, found));
+        case ConditionalRead<?, ?> read -> readChanges(before, (ConditionalRead<?, R>) read, query);
+        case Read<?> read -> read((Read<R>) read, query, found -> complete(before, found));
         case Action<?> action -> {
-          if (!action.isQuery() && action.placement() == Placement.LEADER) {
-            trace(envelope);
-          }
           CompletableFuture<R> outcome =
               server.gateway().execute(envelope, (Action<R>) action, query);
           if (action.isQuery() && !outcome.isDone()) {
@@ -413,71 +443,50 @@ public final class OperationHandler {
               outcome,
               (value, failure) -> {
                 if (failure == null) {
-                  complete(envelope, before, new Indexed<>(0, new Filtered<>(value, false)));
+                  complete(before, new Indexed<>(0, new Filtered<>(value, false)));
                 } else {
-                  fail(envelope, failure);
+                  fail(failure);
                 }
               });
         }
       }
     }
 
-    /// Only writes are traced: the reads of agents wait by design, for changes or for a leader.
-    private void trace(Envelope envelope) {
-      RequestTrace trace = RequestTrace.ofCall();
-      envelope.tracedBy(trace);
-      AsyncErrors.whenDone(
-          result,
-          (_, _) ->
-              requestLog.finishCall(trace, declared.method().name(), origin.peer().address()));
-    }
-
     /// The two steps of a [ConditionalRead]. The second is a blocking query even if the caller does
     /// not wait, because only those share their evaluation.
     private <S> void readChanges(
-        Envelope envelope, Provenance before, ConditionalRead<S, R> read, QueryOptions query) {
+        Provenance before, ConditionalRead<S, R> read, QueryOptions query) {
       read(
-          envelope,
           read,
           query.withoutWaiting(),
           known -> {
             boolean isCurrent = known.index() != 0;
             if (isCurrent && !query.blocks()) {
-              complete(envelope, before, known);
+              complete(before, known);
               return;
             }
-            Envelope further = envelope.further();
             Duration wait = Duration.ofNanos(isCurrent ? query.waitNanos() : MAX_WAIT_NANOS);
             read(
-                further,
                 read.source(isCurrent),
                 QueryOptions.STALE.staleFrom(query.minIndex()).blocking(known.index(), wait),
                 found ->
                     complete(
-                        further,
-                        before,
-                        found.map(it -> new Filtered<>(read.since(it.value()), false))));
+                        before, found.map(it -> new Filtered<>(read.since(it.value()), false))));
           });
     }
 
-    private <T> void read(
-        Envelope envelope, Read<T> read, QueryOptions query, Consumer<Indexed<Filtered<T>>> then) {
+    private <T> void read(Read<T> read, QueryOptions query, Consumer<Indexed<Filtered<T>>> then) {
       server
           .gateway()
-          .read(
-              envelope,
-              read,
-              query,
-              new KeepingFlag<>(),
-              new Step<>(envelope, query.blocks(), then));
+          .read(envelope, read, query, new KeepingFlag<>(), new Step<>(query.blocks(), then));
     }
 
     /// A query that has overlapped a restore is repeated, because its result could be from either
     /// timeline.
-    private void complete(Envelope envelope, Provenance before, Indexed<Filtered<R>> found) {
-      Provenance after = provenance(envelope);
+    private void complete(Provenance before, Indexed<Filtered<R>> found) {
+      Provenance after = provenance();
       if (operation.isQuery() && !after.hasTimelineOf(before)) {
-        attempt(envelope.further(), after, Consistency.STALE, 0);
+        execute(after, Consistency.STALE, 0);
       } else {
         result.complete(
             new Reply<>(
@@ -486,20 +495,18 @@ public final class OperationHandler {
     }
 
     /// A denial shows the token's present permissions, which may end its other cached reads.
-    private void fail(Envelope envelope, Throwable failure) {
+    private void fail(Throwable failure) {
       result.completeExceptionally(
           AsyncErrors.cause(failure) instanceof PermissionDeniedException denial
-              ? new RemoteFailure.Denied(denial.kind(), denial.getMessage(), provenance(envelope))
+              ? new RemoteFailure.Denied(denial.kind(), denial.getMessage(), provenance())
               : failure);
     }
 
     private final class Step<T> implements Reader<Filtered<T>> {
-      private final Envelope envelope;
       private final boolean blocks;
       private final Consumer<Indexed<Filtered<T>>> then;
 
-      Step(Envelope envelope, boolean blocks, Consumer<Indexed<Filtered<T>>> then) {
-        this.envelope = envelope;
+      Step(boolean blocks, Consumer<Indexed<Filtered<T>>> then) {
         this.blocks = blocks;
         this.then = then;
       }
@@ -511,7 +518,7 @@ public final class OperationHandler {
 
       @Override
       public void fail(RuntimeException failure) {
-        Execution.this.fail(envelope, failure);
+        Execution.this.fail(failure);
       }
 
       /// A blocking query notices only those changes of the timeline and of permissions that happen
@@ -528,7 +535,7 @@ public final class OperationHandler {
         AsyncErrors.whenDone(result, (_, _) -> wait.cancel());
         origin.beginWait(true);
         Provenance known = options.known();
-        Provenance now = provenance(envelope);
+        Provenance now = provenance();
         boolean isOutdated =
             known.cluster() != 0
                 && !(now.hasTimelineOf(known) && now.permissions() == known.permissions());

@@ -5,16 +5,14 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.routing.router.OperationsCodec.Fence;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
-import org.consulkv.server.engine.log.WriteAttempt;
+import org.consulkv.server.engine.gateway.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /// Where one call of a remote operation comes from.
 ///
 /// @param isForwarded whether a follower has sent it
 /// @param isServer whether a server runs it for its own agent, with all permissions
-/// @param seenIndex see [SeenStates]; 0 for a call of this agent
-/// @param receipt null unless the call is a retryable write
+/// @param seenIndex see [Positions]; 0 for a call of this agent
 /// @param result what the caller waits for; a [RunningCall] if that is another agent
 record Origin(
     RpcPeer peer,
@@ -22,16 +20,8 @@ record Origin(
     boolean isServer,
     Fence fence,
     long seenIndex,
-    @Nullable AttemptReceipt receipt,
+    Deadline deadline,
     CompletableFuture<?> result) {
-
-  @Nullable WriteAttempt attempt() {
-    return receipt == null ? null : receipt.attempt();
-  }
-
-  boolean isInquiry() {
-    return receipt != null && receipt.attempt().isInquiry();
-  }
 
   /// Whether this agent has started the operation.
   boolean isSelf() {

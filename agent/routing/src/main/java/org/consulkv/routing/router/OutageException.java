@@ -2,6 +2,7 @@ package org.consulkv.routing.router;
 
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.jspecify.annotations.Nullable;
 
 /// Fails a call because no server could answer it, and not because one has refused it.
@@ -12,10 +13,21 @@ sealed class OutageException extends ApiException {
     initCause(cause);
   }
 
+  static OutageException noLeader() {
+    return new OutageException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, null);
+  }
+
+  static OutageException lost(String reason, @Nullable Throwable cause) {
+    return new OutageException(
+        ErrorKind.UNKNOWN_OUTCOME,
+        "rpc error: the response was lost, the change may have been made: " + reason,
+        cause);
+  }
+
   /// The server knows no datacenter of that name, as opposed to one whose servers do not answer.
   static final class UnknownDatacenter extends OutageException {
     UnknownDatacenter() {
-      super(ErrorKind.REFUSED, Router.NO_PATH, null);
+      super(ErrorKind.NO_SERVER, Router.NO_PATH, null);
     }
   }
 }

@@ -49,7 +49,7 @@ final class RemoteFailure {
 
   /// Returns the reply for an error that another server would report too.
   ///
-  /// @throws RpcException for any other, so that the caller's [Router] decides what to try next
+  /// @throws RpcException for any other, so that the caller's [RetryLoop] decides what to try next
   static OperationReply toReply(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof Revoked revoked) {
@@ -59,7 +59,7 @@ final class RemoteFailure {
       throw new RpcException(Reason.NO_LEADER, String.valueOf(cause.getMessage()), cause);
     }
     if (cause instanceof ApiException error
-        && error.kind() != ErrorKind.NO_LEADER
+        && (error.kind() != ErrorKind.NO_LEADER || RpcErrors.isOutage(error))
         && error.kind() != ErrorKind.UNKNOWN_OUTCOME) {
       return reply(
           error instanceof Denied denial ? denial.provenance : Provenance.NONE,
@@ -80,7 +80,7 @@ final class RemoteFailure {
             error instanceof AttemptRefusedException refusal
                 ? Optional.of(refusal.next())
                 : Optional.empty());
-    return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure), "");
+    return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure), "", 0);
   }
 
   static RuntimeException toException(Failure failure, Provenance provenance) {

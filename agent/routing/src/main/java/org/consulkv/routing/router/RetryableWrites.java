@@ -3,190 +3,122 @@ package org.consulkv.routing.router;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.router.AttemptCalls.PositionRequest;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the [RetryableWrite]s of an agent, and knows the position for their attempts.
-///
-/// A server has the position in its own state. A client agent learns it from each response to an
-/// attempt, and asks for it if it has not written for a while: servers remember only the latest
-/// outcomes, so an old position could not prove that an attempt is lost.
-///
-/// When the agent learns of a later term, it stops waiting for its attempts of earlier ones. Their
-/// server may be frozen or gone, and any other one can now say what became of them.
+/// Begins the retryable writes of an agent (ADR 0860); the [RetryLoop] does the rest. The first
+/// attempt needs a position. A server has it in its own state. A client agent has it from the
+/// header of a recent reply, or else asks for it.
 ///
 /// Threading: thread-safe.
 public final class RetryableWrites {
-  private static final Duration MAX_AGE = Duration.ofSeconds(2);
-
-  /// A cluster may soon support attempts, or a server that could not be asked may return.
-  private static final Duration MAX_AGE_OF_NONE = Duration.ofSeconds(1);
-
   private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(1);
+  private static final CompletableFuture<@Nullable WriteAttempt> ORDINARY =
+      CompletableFuture.completedFuture(null);
 
-  final Router router;
+  private final Router router;
+  private final Attempts attempts;
 
   /// Null on a client agent.
   private final @Nullable Server server;
 
-  /// A write without attempts has no state, so all share one.
-  private final CompletableFuture<RetryableWrite> ordinary;
-
-  private final long agent;
-  private final AtomicLong numbers = new AtomicLong();
-
-  /// The terms of the attempts that other agents have not answered yet.
-  private final OpenCalls<TermPosition> open = new OpenCalls<>();
-
-  /// On a server, it only says whether attempts are possible.
-  private volatile Known known;
+  private volatile Survey survey;
 
   /// Guarded by `this`.
-  private CompletableFuture<?> asking = CompletableFuture.completedFuture(null);
+  private CompletableFuture<TermPosition> asking =
+      CompletableFuture.completedFuture(TermPosition.NONE);
 
-  private record Known(TermPosition position, long untilNanos) {}
+  /// Whether the servers that gossip shows have a use for attempts.
+  private record Survey(boolean permitsAttempts, long untilNanos) {}
 
   RetryableWrites(Router router, Optional<Server> server, RpcMethods methods) {
     this.router = router;
-    known = expired();
+    attempts = router.attempts();
     this.server = server.orElse(null);
-    ordinary = CompletableFuture.completedFuture(new RetryableWrite(this, TermPosition.NONE, 0));
-    agent = router.randomSource().uuid().getLeastSignificantBits();
+    survey = new Survey(false, router.nanos());
     server.ifPresent(it -> {
       methods.on(
           AttemptCalls.POSITION.name(),
           _ ->
               CompletableFuture.completedFuture(
                   AttemptCalls.POSITION.encodeResponse(it.gateway().position())));
-      it.onLeaderReady(() -> abandonBefore(it.gateway().position()));
+      it.onLeaderReady(() -> attempts.endBefore(it.gateway().position()));
     });
     router.onNewLeader(this::askNewLeader);
   }
 
-  /// Starts a write of this agent's own client. The future is complete unless a client agent has to
-  /// ask a server first, and never fails.
-  ///
-  /// @param sinceNanos the start of its `rpc_hold_timeout`
-  public CompletableFuture<RetryableWrite> begin(long sinceNanos) {
-    if (router.nanos() - known.untilNanos() >= 0) {
-      return refresh().thenCompose(_ -> start(sinceNanos));
+  /// Returns the first attempt for a write of this agent's own client; null for an ordinary
+  /// request. The future is complete unless a client agent has to ask a server, and never fails.
+  public CompletableFuture<@Nullable WriteAttempt> begin() {
+    if (!permitsAttempts()) {
+      return ORDINARY;
     }
-    return start(sinceNanos);
-  }
-
-  private CompletableFuture<RetryableWrite> start(long sinceNanos) {
-    TermPosition position = position();
-    return position.permitsAttempts()
-        ? CompletableFuture.completedFuture(new RetryableWrite(this, position, sinceNanos))
-        : ordinary;
-  }
-
-  private TermPosition position() {
-    TermPosition last = known.position();
-    return server != null && last.permitsAttempts() ? server.gateway().position() : last;
+    TermPosition position = server != null ? server.gateway().position() : attempts.recent();
+    return position != null
+        ? CompletableFuture.completedFuture(attempts.after(position))
+        : ask().thenApply(attempts::after);
   }
 
   /// A single server has no failover, so its writes do not pay for one.
-  private synchronized CompletableFuture<?> refresh() {
-    if (!router.hasSeveralServers() || router.hasServerBefore(StateVersion.RETRYABLE_WRITES)) {
-      remember(TermPosition.NONE);
-    } else if (server != null) {
-      remember(server.gateway().position());
-    } else {
-      if (asking.isDone()) {
-        var call =
-            new RoutedCall(
-                AttemptCalls.POSITION.name(), Bytes.EMPTY, true, POSITION_TIMEOUT, router.nanos());
-        asking =
-            new ServerCall(router, router.datacenter(), call.withoutWaiting())
-                .start()
-                .thenApply(AttemptCalls.POSITION::decodeResponse)
-                .exceptionally(_ -> TermPosition.NONE) // the write itself reports the outage
-                .thenAccept(this::learn);
-      }
-      return asking;
+  private boolean permitsAttempts() {
+    Survey last = survey;
+    if (router.nanos() - last.untilNanos() >= 0) {
+      last =
+          new Survey(
+              router.hasSeveralServers() && !router.hasServerBefore(StateVersion.RETRYABLE_WRITES),
+              router.nanos() + SURVEY_INTERVAL.toNanos());
+      survey = last;
     }
-    return CompletableFuture.completedFuture(null);
+    return last.permitsAttempts();
+  }
+
+  private synchronized CompletableFuture<TermPosition> ask() {
+    if (asking.isDone()) {
+      asking =
+          DirectCall.send(
+                  router,
+                  Destination.ANY_SERVER,
+                  false,
+                  AttemptCalls.POSITION.name(),
+                  Bytes.EMPTY,
+                  POSITION_TIMEOUT)
+              .thenApply(AttemptCalls.POSITION::decodeResponse)
+              .exceptionally(_ -> TermPosition.NONE) // the write itself reports the outage
+              .thenApply(position -> {
+                attempts.set(position);
+                return position;
+              });
+    }
+    return asking;
   }
 
   /// Asks the new leader itself, because this agent's usual server may be the frozen one.
   private void askNewLeader(ServerInfo leader) {
-    if (!open.hasAny()) {
-      known = expired();
+    if (!attempts.hasOpen()) {
+      attempts.forget();
       return;
     }
     AsyncErrors.whenDone(
-        router
-            .rpc()
-            .call(leader.address(), AttemptCalls.POSITION.name(), Bytes.EMPTY, POSITION_TIMEOUT)
-            .thenApply(AttemptCalls.POSITION::decodeResponse),
+        AgentCalls.call(
+            router.rpc(),
+            leader.address(),
+            AttemptCalls.POSITION,
+            new PositionRequest(),
+            POSITION_TIMEOUT),
         (position, failure) -> {
           if (failure == null) { // otherwise the attempts wait for their own timeouts
-            learn(position);
+            attempts.set(position);
           }
         });
-  }
-
-  /// Records a position that a server has named.
-  void learn(TermPosition position) {
-    if (server != null) {
-      return;
-    }
-    Known before = known;
-    remember(position);
-    if (before.position().term() != position.term()) {
-      abandonBefore(position);
-    }
-  }
-
-  private Known expired() {
-    return new Known(TermPosition.NONE, router.nanos());
-  }
-
-  private void remember(TermPosition position) {
-    Duration age = position.permitsAttempts() ? MAX_AGE : MAX_AGE_OF_NONE;
-    known = new Known(position, router.nanos() + age.toNanos());
-  }
-
-  WriteAttempt newAttempt(TermPosition after) {
-    return new WriteAttempt(agent, numbers.incrementAndGet(), after, false);
-  }
-
-  /// Whether this agent answers its inquiries itself.
-  boolean hasState() {
-    return server != null;
-  }
-
-  /// Fails the answer to a forwarded attempt with an unknown outcome when its term has ended.
-  ///
-  /// @param attempt null for none
-  public <T> CompletableFuture<T> endingWithTerm(
-      @Nullable WriteAttempt attempt, CompletableFuture<T> answer) {
-    if (attempt != null && !attempt.isInquiry()) {
-      open.add(answer, attempt.after());
-    }
-    return answer;
-  }
-
-  private void abandonBefore(TermPosition now) {
-    open.forEach((answer, after) -> {
-      if (after.cluster() == now.cluster() && after.term() < now.term()) {
-        answer.completeExceptionally(
-            new OutageException(
-                ErrorKind.UNKNOWN_OUTCOME,
-                "rpc error: the response was lost, the change may have been made: the leader has"
-                    + " changed",
-                null));
-      }
-    });
   }
 }

@@ -1,113 +1,69 @@
 package org.consulkv.routing.router;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 
-/// A call to another agent.
+/// A request in the form in which it goes to other agents.
 ///
-/// @param method the name of the RPC method
-/// @param repeatable whether the call is idempotent, so that it may be repeated after a lost answer
-/// @param maxWait the timeout for an answer
-/// @param sinceNanos when the caller started to wait, on the router's clock
-/// @param expectedPromptly tests an answer that took long: true if the server had no reason to
-///   wait, so that later calls should prefer another one
-/// @param caller the one whose share the call uses if it has to wait for a server; asked only then,
-///   on any thread
-/// @param query null unless the call is a query
-/// @param isIndirect whether the server may wait for another datacenter before it answers
-public record RoutedCall(
-    String method,
-    Bytes request,
-    boolean repeatable,
-    Duration maxWait,
-    long sinceNanos,
-    Predicate<Bytes> expectedPromptly,
-    Supplier<CallerId> caller,
-    @Nullable Query query,
-    boolean isIndirect) {
-  private static final long LONG_AGO = Duration.ofHours(1).toNanos();
+/// @param timeout for the answer to one call
+/// @param transport encodes, sends and decodes
+public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transport) {
+  public enum Trait {
+    /// It may be repeated after a lost answer.
+    IDEMPOTENT,
+    /// It changes nothing, so it may also move to another server while it runs.
+    QUERY,
+    /// It is a query that waits for a change.
+    BLOCKS,
+    /// Its server may wait for another datacenter before it answers.
+    INDIRECT
+  }
 
-  /// Lets a query move to another server. Its functions are called on any thread.
+  /// Threading: called on any thread, which it must not block.
+  public interface Transport {
+    /// Makes one call. Completing the future from outside must cancel it.
+    ///
+    /// @return fails with an [RpcException], or with an `ApiException` that ends the request
+    CompletableFuture<Answer> send(Hop hop);
+  }
+
+  /// One call to another agent.
   ///
-  /// @param blocks whether it waits for a change
-  /// @param repetition returns the request for a further attempt, which may have a shorter wait
-  /// @param isLeaderless tests whether an answer is from a server that has lost its leader
-  public record Query(boolean blocks, Supplier<Bytes> repetition, Predicate<Bytes> isLeaderless) {}
-
-  /// A call that is no query, and that its server answers without other datacenters.
-  public RoutedCall(
-      String method,
-      Bytes request,
-      boolean repeatable,
-      Duration maxWait,
-      long sinceNanos,
-      Predicate<Bytes> expectedPromptly,
-      Supplier<CallerId> caller) {
-    this(method, request, repeatable, maxWait, sinceNanos, expectedPromptly, caller, null, false);
+  /// @param timeout also the deadline for that agent
+  /// @param attempt null for an ordinary request
+  /// @param isRepetition whether the request was sent before, so that a query may wait less
+  public record Hop(
+      RpcClient rpc,
+      InetSocketAddress receiver,
+      Duration timeout,
+      @Nullable WriteAttempt attempt,
+      boolean isRepetition) {
+    public CompletableFuture<Answer> call(
+        String method, Bytes request, Function<Bytes, Answer> decoder) {
+      CompletableFuture<Bytes> reply = rpc.call(receiver, method, request, timeout);
+      return AsyncErrors.cancelling(reply, reply.thenApply(decoder));
+    }
   }
 
-  /// A call that uses the agent's own share.
-  public RoutedCall(
-      String method,
-      Bytes request,
-      boolean repeatable,
-      Duration maxWait,
-      long sinceNanos,
-      Predicate<Bytes> expectedPromptly) {
-    this(method, request, repeatable, maxWait, sinceNanos, expectedPromptly, () -> CallerId.SYSTEM);
-  }
+  /// The reply of another agent.
+  ///
+  /// @param isLeaderless whether it is from a server that has lost its leader, so that another
+  ///   server may have a better one
+  /// @param isDueAtOnce whether the server had no reason to wait. If it was slow all the same,
+  ///   later calls prefer another one
+  /// @param delivery passes it to the caller. It may throw the error that the reply reports
+  public record Answer(boolean isLeaderless, boolean isDueAtOnce, Runnable delivery) {}
 
-  /// A call that may take long on a healthy server.
-  public RoutedCall(
-      String method, Bytes request, boolean repeatable, Duration maxWait, long sinceNanos) {
-    this(method, request, repeatable, maxWait, sinceNanos, _ -> false);
-  }
-
-  /// The same call, which fails instead of waiting if no server can answer now.
-  public RoutedCall withoutWaiting() {
-    return new RoutedCall(
-        method,
-        request,
-        repeatable,
-        maxWait,
-        sinceNanos - LONG_AGO,
-        expectedPromptly,
-        caller,
-        query,
-        isIndirect);
-  }
-
-  public RoutedCall asQuery(Query details) {
-    return new RoutedCall(
-        method,
-        request,
-        repeatable,
-        maxWait,
-        sinceNanos,
-        expectedPromptly,
-        caller,
-        details,
-        isIndirect);
-  }
-
-  public RoutedCall indirect(boolean mayWaitForOthers) {
-    return new RoutedCall(
-        method,
-        request,
-        repeatable,
-        maxWait,
-        sinceNanos,
-        expectedPromptly,
-        caller,
-        query,
-        mayWaitForOthers);
-  }
-
-  boolean blocks() {
-    return query != null && query.blocks();
+  boolean has(Trait trait) {
+    return traits.contains(trait);
   }
 }

@@ -1,7 +1,5 @@
 package org.consulkv.routing.router;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -13,14 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
-import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.membership.pool.MemberTags;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -28,15 +23,15 @@ import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to the leader, to any server of this datacenter, and to other datacenters. While
-/// no server can answer, requests wait and are retried up to `rpc_hold_timeout`.
+/// What an agent knows about the ways to the servers: which one leads, in which order to call them,
+/// and whether they are in reach. Each [RetryLoop] draws on it, and is woken by it.
 ///
-/// Threading: thread-safe. Futures complete on threads of the network and of timers, which must not
-/// be blocked. Cancelling a future cancels the call.
+/// Threading: thread-safe.
 public final class Router implements AutoCloseable {
   static final String NO_PATH = "No path to datacenter";
 
@@ -54,6 +49,7 @@ public final class Router implements AutoCloseable {
   private final Counter remoteCalls;
 
   private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
+  private final Attempts attempts;
   private final LeaderWait leaderWait;
   private final Account waiting;
 
@@ -69,7 +65,7 @@ public final class Router implements AutoCloseable {
   /// The leader that other agents have last reported to this client agent.
   private volatile @Nullable ServerInfo reportedLeader;
 
-  /// The queries of [#movable] that are unanswered, with the address of their server.
+  /// The queries of [#endWithLeadership] that are unanswered, with the address of their server.
   private final OpenCalls<InetSocketAddress> openQueries = new OpenCalls<>();
 
   private final AtomicLong writes = new AtomicLong();
@@ -99,32 +95,12 @@ public final class Router implements AutoCloseable {
     this.randomSource = randomSource;
     this.rateLimiter = rateLimiter;
     this.remoteCalls = remoteCalls;
+    attempts = new Attempts(clock, randomSource);
     leaderWait = new LeaderWait(timers, randomSource);
     leadership.onLeaderReady(this::leaderReady);
     waiting = Account.ofSlots(config.maxWaiting());
     indirectSelector = newSelector(config.datacenter());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
-  }
-
-  /// Calls the leader.
-  ///
-  /// @return its answer; empty if this agent is the leader and must handle the request itself
-  public CompletableFuture<Optional<Bytes>> toLeader(RoutedCall routedCall) {
-    return new LeaderCall(this, routedCall).start();
-  }
-
-  /// Calls any server of this datacenter.
-  public CompletableFuture<Bytes> toServer(RoutedCall routedCall) {
-    return toDatacenter(config.datacenter(), routedCall);
-  }
-
-  /// Calls the leader as [#toLeader] does, or any server of a datacenter.
-  public CompletableFuture<Optional<Bytes>> send(Destination to, RoutedCall routedCall) {
-    if (to instanceof Destination.Datacenter(String datacenter)) {
-      CompletableFuture<Bytes> answer = toDatacenter(datacenter, routedCall);
-      return AsyncErrors.cancelling(answer, answer.thenApply(Optional::of));
-    }
-    return toLeader(routedCall);
   }
 
   /// False from a call that has reached no server of this datacenter until one that does, but for
@@ -168,11 +144,6 @@ public final class Router implements AutoCloseable {
     writes.incrementAndGet();
   }
 
-  /// Calls any server of a datacenter.
-  public CompletableFuture<Bytes> toDatacenter(String datacenter, RoutedCall routedCall) {
-    return rateLimiter.call(() -> new ServerCall(this, datacenter, routedCall).start());
-  }
-
   /// Reports which server leads, as far as another agent knows; see [ServerSelector].
   public void leaderReported(Predicate<ServerInfo> isLeader) {
     selector(config.datacenter()).leaderReported(isLeader);
@@ -190,6 +161,7 @@ public final class Router implements AutoCloseable {
         moveQueries(former.address()::equals);
       }
       onNewLeader.accept(leader.get());
+      leaderWait.leaderReady();
     }
   }
 
@@ -210,29 +182,15 @@ public final class Router implements AutoCloseable {
   /// frozen or cut off would keep it until its connection times out.
   ///
   /// @param blocks whether it may wait for so long that the server becomes the leader first
-  CompletableFuture<Bytes> movable(
-      InetSocketAddress server, boolean blocks, CompletableFuture<Bytes> query) {
+  void endWithLeadership(InetSocketAddress server, boolean blocks, CompletableFuture<?> query) {
     ServerInfo reported = reportedLeader;
     boolean mayLead =
         reported == null
             ? server.equals(leadership.leader().orElse(null))
             : blocks || server.equals(reported.address());
-    if (!mayLead) {
-      return query;
+    if (mayLead) {
+      openQueries.add(query, server);
     }
-    var answer = new CompletableFuture<Bytes>();
-    openQueries.add(answer, server);
-    AsyncErrors.whenDone(
-        query,
-        (bytes, failure) -> {
-          if (failure == null) {
-            answer.complete(bytes);
-          } else {
-            answer.completeExceptionally(failure);
-          }
-        });
-    AsyncErrors.whenDone(answer, (_, _) -> query.cancel(false));
-    return answer;
   }
 
   private void moveQueries(Predicate<InetSocketAddress> isFormerLeader) {
@@ -252,6 +210,10 @@ public final class Router implements AutoCloseable {
   /// Whether this agent is the leader.
   public boolean leads() {
     return leadership.leads();
+  }
+
+  boolean isServer() {
+    return !leadership.equals(Leadership.NONE);
   }
 
   /// Whether this agent knows servers of a datacenter.
@@ -277,7 +239,7 @@ public final class Router implements AutoCloseable {
             server -> server.alive() && MemberTags.stateVersion(server.tags()) < stateVersion);
   }
 
-  /// The current time, for [RoutedCall#sinceNanos].
+  /// The current time.
   public long nanos() {
     return clock.nanos();
   }
@@ -286,22 +248,16 @@ public final class Router implements AutoCloseable {
     return timers;
   }
 
-  /// Sends and receives bodies of any length. Blocks, also while no server can answer.
-  ///
-  /// @param destination the receiver
-  /// @throws org.consulkv.server.engine.error.ApiException if no server can answer
-  public InputStream exchange(Destination destination, String method, InputStream request)
-      throws IOException {
-    return rateLimiter.exchange(() -> new StreamingCall(this).send(destination, method, request));
+  Attempts attempts() {
+    return attempts;
   }
 
-  /// The receiver of a request.
-  public sealed interface Destination {
-    /// The leader of this datacenter, if it is another agent.
-    record Leader() implements Destination {}
+  RpcRateLimiter rateLimiter() {
+    return rateLimiter;
+  }
 
-    /// Any server of a datacenter.
-    record Datacenter(String datacenter) implements Destination {}
+  Duration holdTimeout() {
+    return config.holdTimeout();
   }
 
   public RandomSource randomSource() {
@@ -312,13 +268,13 @@ public final class Router implements AutoCloseable {
     return rpc;
   }
 
-  /// The client for one call to a server of a datacenter.
-  RpcClient rpc(String datacenter) {
-    if (datacenter.equals(config.datacenter())) {
-      return rpc;
+  /// The client for one call.
+  RpcClient rpc(Destination destination) {
+    if (destination instanceof Destination.Datacenter(String name)) {
+      remoteCalls.add(1);
+      return rpc.in(name);
     }
-    remoteCalls.add(1);
-    return rpc.in(datacenter);
+    return rpc;
   }
 
   Leadership leadership() {
@@ -329,7 +285,7 @@ public final class Router implements AutoCloseable {
     return selectors.computeIfAbsent(datacenter, this::newSelector);
   }
 
-  /// The order of this datacenter's servers for [indirect calls][RoutedCall#isIndirect].
+  /// The order of this datacenter's servers for [indirect calls][RoutedCall.Trait#INDIRECT].
   ServerSelector indirectSelector() {
     return indirectSelector;
   }
@@ -338,39 +294,11 @@ public final class Router implements AutoCloseable {
     return new ServerSelector(() -> directory.servers(datacenter), config.agents(), randomSource);
   }
 
-  /// Holds a request that failed because there is no leader, and runs the step when a leader is
-  /// ready, or after a pause.
-  ///
-  /// @return false if `rpc_hold_timeout` has passed, or too many requests are waiting
-  public boolean hold(CallerId caller, long sinceNanos, Runnable step) {
-    if (!waiting.tryReserve(caller, 1)) {
-      return false;
-    }
-    boolean scheduled =
-        retryForLeader(
-            sinceNanos,
-            () -> {
-              waiting.release(caller, 1);
-              step.run();
-            });
-    if (!scheduled) {
-      waiting.release(caller, 1);
-    }
-    return scheduled;
-  }
-
-  /// Any server of this datacenter.
-  public Destination anyServer() {
-    return new Destination.Datacenter(config.datacenter());
-  }
-
-  /// The places of the requests that wait for a datacenter.
-  ///
-  /// @param datacenter empty for this one
-  Account waitingPlaces(String datacenter) {
-    return datacenter.isEmpty() || !isRemote(datacenter)
-        ? waiting
-        : waitingForRemote.computeIfAbsent(datacenter, _ -> Account.ofSlots(config.maxWaiting()));
+  /// The places of the requests that wait for a destination; null stands for this agent.
+  Account waitingPlaces(@Nullable Destination destination) {
+    return destination instanceof Destination.Datacenter(String name)
+        ? waitingForRemote.computeIfAbsent(name, _ -> Account.ofSlots(config.maxWaiting()))
+        : waiting;
   }
 
   /// The name of this agent's datacenter.
@@ -383,39 +311,18 @@ public final class Router implements AutoCloseable {
     return !datacenter.equals(config.datacenter());
   }
 
-  /// Runs the step of a server when a leader is ready, or after a pause.
+  /// Runs a step after a pause, which a new leader of this datacenter ends early. The pauses of
+  /// client agents grow with each round and with the cluster, because thousands may be waiting.
   ///
-  /// @return false if `rpc_hold_timeout` has passed
-  boolean retryForLeader(long sinceNanos, Runnable step) {
-    long leftNanos = holdLeftNanos(sinceNanos);
-    if (leftNanos > 0) {
-      leaderWait.retry(Duration.ofNanos(leftNanos), step);
+  /// @param destination null for this agent
+  /// @param earlier the number of the request's earlier pauses
+  void pause(@Nullable Destination destination, int earlier, Duration limit, Runnable step) {
+    if (destination instanceof Destination.Datacenter) {
+      Duration pause = randomSource.around(config.pause(earlier));
+      timers.after(pause.compareTo(limit) < 0 ? pause : limit, step);
+    } else {
+      leaderWait.retry(isServer() ? Duration.ZERO : config.pause(earlier), limit, step);
     }
-    return leftNanos > 0;
-  }
-
-  /// Runs the step of an agent that waits for a server. The pause grows with each attempt and with
-  /// the cluster, because thousands of agents may be waiting.
-  ///
-  /// @param attempt the failed attempt, counted from 0
-  /// @return false if `rpc_hold_timeout` has passed
-  boolean retryForServer(int attempt, long sinceNanos, Runnable step) {
-    long leftNanos = holdLeftNanos(sinceNanos);
-    if (leftNanos > 0) {
-      long pauseNanos = randomSource.around(config.pause(attempt)).toNanos();
-      timers.after(Duration.ofNanos(Math.min(leftNanos, pauseNanos)), step);
-    }
-    return leftNanos > 0;
-  }
-
-  /// Returns a start of `rpc_hold_timeout` that leaves at least this time, or all of the timeout.
-  long extendHold(long sinceNanos, Duration least) {
-    long leastNanos = Math.min(least.toNanos(), config.holdTimeout().toNanos());
-    return sinceNanos + Math.max(0, leastNanos - holdLeftNanos(sinceNanos));
-  }
-
-  private long holdLeftNanos(long sinceNanos) {
-    return config.holdTimeout().toNanos() - (clock.nanos() - sinceNanos);
   }
 
   private void shuffleServers() {
@@ -487,14 +394,14 @@ public final class Router implements AutoCloseable {
         Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(320));
     private static final int AGENTS_PER_FACTOR = 500;
 
-    /// Leaves room for several attempts within the default `rpc_hold_timeout`.
+    /// Leaves room for several rounds within the default `rpc_hold_timeout`.
     private static final int MAX_FACTOR = 8;
 
     public static RouterConfig of(String datacenter, Duration holdTimeout, IntSupplier agents) {
       return new RouterConfig(datacenter, holdTimeout, Duration.ofMinutes(2), 8192, agents);
     }
 
-    /// The approximate pause after this number of attempts.
+    /// The approximate pause after this number of rounds.
     Duration pause(int tries) {
       long factor = Math.clamp(agents.getAsInt() / AGENTS_PER_FACTOR, 1, MAX_FACTOR);
       return Durations.multiply(BACKOFF.pause(tries + 1), factor);

@@ -10,7 +10,6 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -27,16 +26,10 @@ public final class RpcErrors {
     return AsyncErrors.cause(failure) instanceof OutageException.UnknownDatacenter;
   }
 
-  /// Whether a call of a [Router] has failed because no server could answer, and not because one
-  /// has refused it.
+  /// Whether a request of a [RetryLoop] has failed because no server could answer, and not because
+  /// one has refused it.
   public static boolean isOutage(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof OutageException;
-  }
-
-  /// Whether a call has failed because the servers that it has reached have no leader.
-  public static boolean foundNoLeader(Throwable failure) {
-    return AsyncErrors.cause(failure) instanceof OutageException outage
-        && LogErrors.NO_LEADER.equals(outage.getMessage());
   }
 
   /// Whether no server has answered a call, and the last one lacked its method: that server is
@@ -44,12 +37,20 @@ public final class RpcErrors {
   /// learns this at once.
   public static boolean isMissingMethod(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof OutageException outage
-        && RpcMethods.isMissing(RetryingCall.toRpcException(outage));
+        && RpcMethods.isMissing(ofCall(outage));
   }
 
   /// Whether another server has received an operation, and has reported this error about it.
   public static boolean isReported(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof RemoteFailure.Reported;
+  }
+
+  /// Any failure of a call that the transport has not classified counts as a lost answer.
+  static RpcException ofCall(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof RpcException known
+        ? known
+        : new RpcException(Reason.LOST, "the call failed: " + cause, cause);
   }
 
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {

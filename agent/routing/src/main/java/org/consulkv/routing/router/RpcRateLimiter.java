@@ -1,11 +1,7 @@
 package org.consulkv.routing.router;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.api.LimitConfig;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.ports.Clock;
@@ -14,7 +10,6 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
-import org.jspecify.annotations.Nullable;
 
 /// Counts and limits the calls of a client agent to servers, by `limits.rpc_rate` and
 /// `limits.rpc_max_burst`. Calls between servers are not limited.
@@ -60,48 +55,20 @@ public final class RpcRateLimiter {
         metrics.counter(CounterMetric.CLIENT_RPC_FAILED));
   }
 
-  /// Starts the call, unless it exceeds the limit.
-  CompletableFuture<Bytes> call(Supplier<CompletableFuture<Bytes>> call) {
-    ApiException refusal = refusal();
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    CompletableFuture<Bytes> answer = call.get();
-    var _ =
-        answer.whenComplete((_, failure) -> {
-          if (failure != null && !answer.isCancelled()) {
-            failed.add(1);
-          }
-        });
-    return answer;
-  }
-
-  /// A call with a streamed answer.
-  interface Exchange {
-    InputStream begin() throws IOException;
-  }
-
-  /// Returns the answer's stream, or throws if the call exceeds the limit.
-  InputStream exchange(Exchange call) throws IOException {
-    ApiException refusal = refusal();
-    if (refusal != null) {
-      throw refusal;
-    }
-    try {
-      return call.begin();
-    } catch (IOException | RuntimeException e) {
-      failed.add(1);
-      throw e;
-    }
-  }
-
-  private @Nullable ApiException refusal() {
+  /// Counts a request that goes to a server.
+  ///
+  /// @throws ApiException if it exceeds the limit
+  void admit() {
     calls.add(1);
-    if (tryTake()) {
-      return null;
+    if (!tryTake()) {
+      exceeded.add(1);
+      throw new ApiException(ErrorKind.TOO_MANY_REQUESTS, "rpc rate limit exceeded");
     }
-    exceeded.add(1);
-    return new ApiException(ErrorKind.TOO_MANY_REQUESTS, "rpc rate limit exceeded");
+  }
+
+  /// Counts an admitted request that has got no answer.
+  void countFailure() {
+    failed.add(1);
   }
 
   @SuppressWarnings("ReferenceEquality") // a reload creates a new object

@@ -31,7 +31,7 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   public static final Duration HOLD = Duration.ofSeconds(7);
   public static final Bytes QUESTION = Bytes.utf8("?");
 
-  public final VirtualTime time = new VirtualTime();
+  public final VirtualTime time;
   public final List<String> asked = new ArrayList<>();
   public final Map<String, Supplier<CompletableFuture<Bytes>>> answers = new HashMap<>();
   public final List<ServerInfo> servers = new ArrayList<>();
@@ -56,16 +56,31 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   int agents = 1;
   Runnable leaderReady = () -> {};
 
+  RpcRateLimiter rateLimiter = RpcRateLimiter.NONE;
+
+  public FakeCluster() {
+    this(new VirtualTime());
+  }
+
+  public FakeCluster(VirtualTime time) {
+    this.time = time;
+  }
+
+  /// The router of a server.
   public Router router(long seed, int held) {
+    return router(seed, held, this);
+  }
+
+  Router router(long seed, int held, Leadership leadership) {
     return new Router(
         this,
         this,
-        this,
+        leadership,
         new RouterConfig("dc1", HOLD, Duration.ofMinutes(2), held, () -> agents),
         time,
         time,
         new SeededRandomSource(seed),
-        RpcRateLimiter.NONE,
+        rateLimiter,
         _ -> {});
   }
 
@@ -89,10 +104,6 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   public void fails(String name, Reason reason) {
     answers.put(
         name, () -> CompletableFuture.failedFuture(new RpcException(reason, "as the test says")));
-  }
-
-  RoutedCall routedCall(boolean repeatable) {
-    return new RoutedCall("api", QUESTION, repeatable, Duration.ofSeconds(10), time.nanos());
   }
 
   /// The answer of a server to a streaming request.

@@ -2,6 +2,10 @@ package org.consulkv.routing.router;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.routing.router.RoutedCall.Trait.BLOCKS;
+import static org.consulkv.routing.router.RoutedCall.Trait.IDEMPOTENT;
+import static org.consulkv.routing.router.RoutedCall.Trait.INDIRECT;
+import static org.consulkv.routing.router.RoutedCall.Trait.QUERY;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -11,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
@@ -20,6 +23,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.testkit.seed.Gen;
@@ -33,39 +37,40 @@ class RouterTest {
   private static final CallerId OTHER = CallerId.ofToken("other");
   private final FakeCluster cluster = new FakeCluster();
   private final Router router = cluster.router(1, 100);
+  private final Router client = cluster.router(1, 100, Leadership.NONE);
 
   @Test
   void callsTheLeader() {
     cluster.server("s2", "dc1");
     cluster.leader = Optional.of("s2");
 
-    assertThat(router.toLeader(cluster.routedCall(false)).join()).contains(Bytes.utf8("s2"));
+    assertThat(FakeRequest.write().toLeader(router).join()).isEqualTo(Bytes.utf8("s2"));
   }
 
   @Test
   void leavesTheRequestToThisAgentIfItIsTheLeader() {
     cluster.leads = true;
 
-    assertThat(router.toLeader(cluster.routedCall(false)).join()).isEmpty();
+    assertThat(FakeRequest.write().toLeader(router).join()).isEqualTo(FakeRequest.HERE);
     assertThat(cluster.asked).isEmpty();
   }
 
   @Test
   void keepsPlacesForThisDatacenterWhileAnotherIsDown() {
     for (int i = 0; i < 88; i++) {
-      assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isNotDone();
+      assertThat(FakeRequest.of(QUERY).toDatacenter(router, "dc2")).isNotDone();
     }
-    assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isCompletedExceptionally();
-    assertThat(router.toLeader(cluster.routedCall(false))).isNotDone();
+    assertThat(FakeRequest.of(QUERY).toDatacenter(router, "dc2")).isCompletedExceptionally();
+    assertThat(FakeRequest.write().toLeader(router)).isNotDone();
   }
 
   @Test
   void keepsPlacesForAThirdDatacenterWhileAnotherIsDown() {
     for (int i = 0; i < 100; i++) {
-      var _ = router.toDatacenter("dc2", cluster.routedCall(true));
+      var _ = FakeRequest.of(QUERY).toDatacenter(router, "dc2");
     }
 
-    assertThat(router.toDatacenter("dc3", cluster.routedCall(true))).isNotDone();
+    assertThat(FakeRequest.of(QUERY).toDatacenter(router, "dc3")).isNotDone();
   }
 
   @Test
@@ -73,53 +78,49 @@ class RouterTest {
     cluster.server("s1", "dc1");
     cluster.answers.put("s1", () -> CompletableFuture.failedFuture(RpcMethods.missing("")));
 
-    assertThat(router.toServer(cluster.routedCall(true).withoutWaiting()))
-        .isCompletedExceptionally();
-    assertThat(router.serversInReach()).isTrue();
+    assertThat(FakeRequest.of(QUERY).withoutWaiting().toServer(client)).isCompletedExceptionally();
+    assertThat(client.serversInReach()).isTrue();
   }
 
   @Test
   void failuresOfIndirectCallsDoNotMoveTheOthers() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
-    Bytes first = any.toServer(three.routedCall(true)).join();
+    Router any = three.router(1, 100, Leadership.NONE);
+    Bytes first = FakeRequest.of(QUERY).toServer(any).join();
     List.of("s1", "s2", "s3").forEach(name -> three.fails(name, Reason.LOST));
     three.answers.put(
         "s" + (first.toUtf8().equals("s1") ? 2 : 1),
         () -> CompletableFuture.completedFuture(Bytes.EMPTY));
 
-    assertThat(any.toServer(three.routedCall(true).indirect(true))).isCompleted();
+    assertThat(FakeRequest.of(IDEMPOTENT, INDIRECT).toServer(any)).isCompleted();
 
     three.answers.put(first.toUtf8(), () -> CompletableFuture.completedFuture(first));
-    assertThat(any.toServer(three.routedCall(true))).isCompletedWithValue(first);
+    assertThat(FakeRequest.of(QUERY).toServer(any)).isCompletedWithValue(first);
   }
 
   @Test
   void usesTheAnswerOfAServerWithoutALeaderIfTheOthersHang() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
-    Bytes first = any.toServer(three.routedCall(true)).join();
+    Router any = three.router(1, 100, Leadership.NONE);
+    Bytes first = FakeRequest.of(QUERY).toServer(any).join();
     three.answers.replaceAll(
         (name, answer) -> name.equals(first.toUtf8()) ? answer : CompletableFuture::new);
-    var query = new RoutedCall.Query(false, () -> Bytes.EMPTY, _ -> true);
 
-    CompletableFuture<Bytes> answer = any.toServer(three.routedCall(true).asQuery(query));
+    CompletableFuture<Bytes> answer = FakeRequest.of(QUERY).answeredWithoutLeader().toServer(any);
     assertThat(answer).isNotDone();
     three.time.advance(Duration.ofSeconds(1));
 
     assertThat(answer).isCompletedWithValue(first);
-    assertThat(any.toServer(three.routedCall(true).asQuery(query))).isCompletedWithValue(first);
+    assertThat(FakeRequest.of(QUERY).answeredWithoutLeader().toServer(any))
+        .isCompletedWithValue(first);
   }
 
   /// Starts a blocking query that its only server ends after a minute, for lack of a leader.
-  private CompletableFuture<Bytes> waitUntilTheLeaderIsLost(UnaryOperator<RoutedCall> change) {
+  private CompletableFuture<Bytes> waitUntilTheLeaderIsLost(FakeRequest call) {
     cluster.server("s1", "dc1");
     var parked = new CompletableFuture<Bytes>();
     cluster.answers.put("s1", () -> parked);
-    RoutedCall call =
-        new RoutedCall("api", Bytes.EMPTY, true, Duration.ofMinutes(5), cluster.time.nanos())
-            .asQuery(new RoutedCall.Query(true, () -> Bytes.EMPTY, _ -> false));
-    CompletableFuture<Bytes> answer = router.toServer(change.apply(call));
+    CompletableFuture<Bytes> answer = call.toServer(client);
     cluster.time.advance(Duration.ofMinutes(1));
     cluster.fails("s1", Reason.NO_LEADER);
     parked.completeExceptionally(new RpcException(Reason.NO_LEADER, "as the test says"));
@@ -129,12 +130,11 @@ class RouterTest {
   @Test
   void aQueryLeavesAFrozenLeaderAsSoonAsAnotherOneIsReported() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
+    Router any = three.router(1, 100, Leadership.NONE);
     any.leaderReported(server -> server.id().equals("s1"));
     var frozen = new CompletableFuture<Bytes>();
     three.answers.put("s1", () -> frozen);
-    var query = new RoutedCall.Query(true, () -> Bytes.EMPTY, _ -> false);
-    CompletableFuture<Bytes> answer = any.toServer(three.routedCall(true).asQuery(query));
+    CompletableFuture<Bytes> answer = FakeRequest.of(QUERY, BLOCKS).toServer(any);
     assertThat(answer).isNotDone();
 
     any.leaderReported(server -> server.id().equals("s2"));
@@ -147,13 +147,12 @@ class RouterTest {
   void anAgentOfALargeClusterLeavesAServerThatHasLedAndLostTheLeadership() {
     FakeCluster three = threeServers();
     three.agents = 5_000;
-    Router any = three.router(1, 100);
-    String own = any.toServer(three.routedCall(true)).join().toUtf8();
+    Router any = three.router(1, 100, Leadership.NONE);
+    String own = FakeRequest.of(QUERY).toServer(any).join().toUtf8();
     Predicate<ServerInfo> isOwn = server -> server.id().equals(own);
     any.leaderReported(isOwn.negate());
     three.answers.put(own, CompletableFuture::new);
-    var query = new RoutedCall.Query(true, () -> Bytes.EMPTY, _ -> false);
-    CompletableFuture<Bytes> waiting = any.toServer(three.routedCall(true).asQuery(query));
+    CompletableFuture<Bytes> waiting = FakeRequest.of(QUERY, BLOCKS).toServer(any);
     any.leaderReported(isOwn);
     assertThat(waiting).isNotDone();
 
@@ -166,19 +165,19 @@ class RouterTest {
   void anAgentOfALargeClusterSendsNoFurtherWriteToAFormerLeader() {
     FakeCluster three = threeServers();
     three.agents = 5_000;
-    Router any = three.router(1, 100);
-    String own = any.toServer(three.routedCall(true)).join().toUtf8();
+    Router any = three.router(1, 100, Leadership.NONE);
+    String own = FakeRequest.of(QUERY).toServer(any).join().toUtf8();
     any.leaderReported(server -> server.id().equals(own));
     three.answers.put(own, CompletableFuture::new);
 
     any.leaderReported(server -> !server.id().equals(own));
 
-    assertThat(any.toServer(three.routedCall(false))).isCompleted();
+    assertThat(FakeRequest.write().toServer(any)).isCompleted();
   }
 
   @Test
   void aBlockingQueryOutlastsASlowElection() {
-    CompletableFuture<Bytes> answer = waitUntilTheLeaderIsLost(call -> call);
+    CompletableFuture<Bytes> answer = waitUntilTheLeaderIsLost(FakeRequest.of(QUERY, BLOCKS));
 
     cluster.time.advance(Duration.ofSeconds(2));
     cluster.answers.put("s1", () -> CompletableFuture.completedFuture(Bytes.utf8("changed")));
@@ -189,7 +188,7 @@ class RouterTest {
 
   @Test
   void aBlockingQueryFailsIfNoLeaderIsElectedInTime() {
-    CompletableFuture<Bytes> answer = waitUntilTheLeaderIsLost(call -> call);
+    CompletableFuture<Bytes> answer = waitUntilTheLeaderIsLost(FakeRequest.of(QUERY, BLOCKS));
 
     cluster.time.advance(FakeCluster.HOLD.plusSeconds(1));
 
@@ -198,7 +197,8 @@ class RouterTest {
 
   @Test
   void aBlockingQueryThatIsNotHeldFailsWithTheLeader() {
-    assertThat(waitUntilTheLeaderIsLost(RoutedCall::withoutWaiting)).isCompletedExceptionally();
+    assertThat(waitUntilTheLeaderIsLost(FakeRequest.of(QUERY, BLOCKS).withoutWaiting()))
+        .isCompletedExceptionally();
   }
 
   @Test
@@ -213,7 +213,7 @@ class RouterTest {
   private int attemptsInACluster(int agents) {
     cluster.agents = agents;
     cluster.asked.clear();
-    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+    CompletableFuture<Bytes> answer = FakeRequest.of(QUERY).toServer(client);
     cluster.time.advance(FakeCluster.HOLD);
     assertThat(answer).isCompletedExceptionally();
     return cluster.asked.size();
@@ -224,53 +224,47 @@ class RouterTest {
   void leavesASlowServerUnlessTheCallWasMeantToWait(boolean waits) {
     cluster.server("s1", "dc1");
     cluster.server("s2", "dc1");
-    Bytes first = router.toServer(cluster.routedCall(true)).join();
+    Bytes first = FakeRequest.of(QUERY).toServer(client).join();
     var late = new CompletableFuture<Bytes>();
     cluster.answers.put(first.toUtf8(), () -> late);
-    var slow =
-        router.toServer(
-            new RoutedCall(
-                "api", Bytes.EMPTY, true, Duration.ofMinutes(1), router.nanos(), _ -> !waits));
+    var slow = FakeRequest.of(QUERY).dueAtOnce(!waits).toServer(client);
 
     cluster.time.advance(Duration.ofSeconds(2));
     late.complete(first);
 
     assertThat(slow).isCompletedWithValue(first);
-    assertThat(router.toServer(cluster.routedCall(true)).join().equals(first)).isEqualTo(waits);
+    assertThat(FakeRequest.of(QUERY).toServer(client).join().equals(first)).isEqualTo(waits);
   }
 
   @Test
   void waitsForALeader() {
     cluster.server("s2", "dc1");
-    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+    CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);
 
     cluster.time.advance(Duration.ofSeconds(3));
     assertThat(answer).isNotDone();
 
     cluster.leader = Optional.of("s2");
     cluster.time.advance(Duration.ofMillis(30));
-    assertThat(answer.join()).contains(Bytes.utf8("s2"));
+    assertThat(answer.join()).isEqualTo(Bytes.utf8("s2"));
   }
 
   @Test
   void continuesHeldRequestsAsSoonAsALeaderIsReady() {
     cluster.server("s2", "dc1");
-    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
-    var held = new CompletableFuture<Boolean>();
-    assertThat(router.hold(OTHER, router.nanos(), () -> held.complete(true))).isTrue();
+    CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);
     cluster.leader = Optional.of("s2");
 
     cluster.leaderReady.run();
     cluster.time.advance(Duration.ZERO);
 
-    assertThat(answer).isCompletedWithValue(Optional.of(Bytes.utf8("s2")));
-    assertThat(held).isDone();
+    assertThat(answer).isCompletedWithValue(Bytes.utf8("s2"));
   }
 
   @SeededTest
   void aQuietAgentOfASmallClusterStaysWithTheReportedLeader(Gen gen) {
     FakeCluster three = threeServers();
-    Router any = three.router(gen.number(), 100);
+    Router any = three.router(gen.number(), 100, Leadership.NONE);
 
     for (String leader : List.of("s2", "s3")) {
       any.leaderReported(server -> server.id().equals(leader));
@@ -282,7 +276,7 @@ class RouterTest {
   @Test
   void anAgentOfALargeClusterIgnoresTheLeader() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
+    Router any = three.router(1, 100, Leadership.NONE);
     any.leaderReported(server -> server.id().equals("s2"));
 
     three.agents = ServerSelector.SMALL_CLUSTER + 1;
@@ -293,7 +287,7 @@ class RouterTest {
   @Test
   void aBusyAgentIgnoresTheLeaderUntilItIsQuiet() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
+    Router any = three.router(1, 100, Leadership.NONE);
     any.leaderReported(server -> server.id().equals("s2"));
 
     assertThat(serversOverTime(three, any, ServerSelector.MAX_QUIET_CALLS + 1)).hasSize(3);
@@ -306,12 +300,12 @@ class RouterTest {
   @Test
   void doesNotReturnToALeaderThatItCannotReach() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
+    Router any = three.router(1, 100, Leadership.NONE);
     three.fails("s2", Reason.UNREACHABLE);
 
     for (int i = 0; i < 5; i++) {
       any.leaderReported(server -> server.id().equals("s2"));
-      assertThat(any.toServer(three.routedCall(true))).isCompleted();
+      assertThat(FakeRequest.of(QUERY).toServer(any)).isCompleted();
     }
 
     assertThat(three.asked).containsOnlyOnce("s2");
@@ -320,7 +314,7 @@ class RouterTest {
   @Test
   void retriesAnUnreachableLeaderAtFewerThanTwoThirdsOfTheShuffles() {
     FakeCluster three = threeServers();
-    Router any = three.router(1, 100);
+    Router any = three.router(1, 100, Leadership.NONE);
     three.fails("s2", Reason.UNREACHABLE);
     any.leaderReported(server -> server.id().equals("s2"));
 
@@ -337,7 +331,7 @@ class RouterTest {
     Set<String> answered = new HashSet<>();
     for (int time = 0; time < 30; time++) {
       for (int call = 0; call < callsEachTime; call++) {
-        answered.add(any.toServer(three.routedCall(true)).join().toUtf8());
+        answered.add(FakeRequest.of(QUERY).toServer(any).join().toUtf8());
       }
       three.time.advance(Duration.ofMinutes(2));
     }
@@ -349,12 +343,12 @@ class RouterTest {
     cluster.server("s2", "dc1");
     cluster.fails("s1", Reason.NO_LEADER);
     cluster.leader = Optional.of("s1");
-    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+    CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);
 
     cluster.leader = Optional.of("s2");
     cluster.time.advance(Duration.ofSeconds(1));
 
-    assertThat(answer.join()).contains(Bytes.utf8("s2"));
+    assertThat(answer.join()).isEqualTo(Bytes.utf8("s2"));
   }
 
   @Test
@@ -370,8 +364,8 @@ class RouterTest {
 
   private String errorOfACall() {
     CompletableFuture<String> error =
-        router
-            .toServer(cluster.routedCall(true))
+        FakeRequest.of(QUERY)
+            .toServer(client)
             .handle((_, failure) -> AsyncErrors.cause(failure).getMessage());
     cluster.time.advance(FakeCluster.HOLD);
     return error.getNow("no answer");
@@ -379,7 +373,7 @@ class RouterTest {
 
   @Test
   void failsAfterTheHoldTimeout() {
-    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+    CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);
 
     cluster.time.advance(FakeCluster.HOLD);
 
@@ -391,7 +385,7 @@ class RouterTest {
     cluster.fails("s1", Reason.LOST);
     cluster.leader = Optional.of("s1");
 
-    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+    CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);
     cluster.time.advance(Duration.ofMinutes(1));
 
     assertThat(kind(answer)).isEqualTo(ErrorKind.UNKNOWN_OUTCOME);
@@ -401,15 +395,15 @@ class RouterTest {
   @SeededTest
   void repeatsAnIdempotentCallOnAnotherServer(Gen gen) {
     FakeCluster three = threeServers();
-    Router any = three.router(gen.number(), 100);
+    Router any = three.router(gen.number(), 100, Leadership.NONE);
     three.fails("s1", Reason.LOST);
     three.fails("s2", Reason.UNREACHABLE);
 
-    assertThat(any.toServer(three.routedCall(true)).join()).isEqualTo(Bytes.utf8("s3"));
+    assertThat(FakeRequest.of(QUERY).toServer(any).join()).isEqualTo(Bytes.utf8("s3"));
 
     // From now on the one that answered is asked first.
     three.asked.clear();
-    assertThat(any.toServer(three.routedCall(true)).join()).isEqualTo(Bytes.utf8("s3"));
+    assertThat(FakeRequest.of(QUERY).toServer(any).join()).isEqualTo(Bytes.utf8("s3"));
     assertThat(three.asked).containsExactly("s3");
   }
 
@@ -418,15 +412,15 @@ class RouterTest {
     FakeCluster three = threeServers();
     three.dead("s1");
     three.dead("s3");
-    Router any = three.router(1, 100);
+    Router any = three.router(1, 100, Leadership.NONE);
 
-    assertThat(any.toServer(three.routedCall(true)).join()).isEqualTo(Bytes.utf8("s2"));
+    assertThat(FakeRequest.of(QUERY).toServer(any).join()).isEqualTo(Bytes.utf8("s2"));
     assertThat(three.asked).containsExactly("s2");
   }
 
   @Test
   void waitsForAServer() {
-    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+    CompletableFuture<Bytes> answer = FakeRequest.of(QUERY).toServer(client);
     cluster.time.advance(Duration.ofSeconds(2));
 
     cluster.server("s1", "dc1");
@@ -442,7 +436,7 @@ class RouterTest {
 
     assertThat(router.knows("dc2")).isTrue();
     assertThat(router.knows("dc3")).isFalse();
-    assertThat(router.toDatacenter("dc2", cluster.routedCall(true)).join())
+    assertThat(FakeRequest.of(QUERY).toDatacenter(router, "dc2").join())
         .isEqualTo(Bytes.utf8("far"));
   }
 
@@ -451,7 +445,7 @@ class RouterTest {
     CompletableFuture<Bytes> open = new CompletableFuture<>();
     cluster.server("s1", "dc1");
     cluster.answers.put("s1", () -> open);
-    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+    CompletableFuture<Bytes> answer = FakeRequest.of(QUERY).toServer(client);
 
     answer.cancel(false);
 
@@ -461,25 +455,25 @@ class RouterTest {
   @Test
   void refusesCallsWhenTooManyAreWaiting() {
     Router full = cluster.router(1, 2);
-    List<CompletableFuture<Optional<Bytes>>> held =
-        List.of(full.toLeader(cluster.routedCall(false)), full.toLeader(cluster.routedCall(false)));
+    List<CompletableFuture<Bytes>> held =
+        List.of(FakeRequest.write().toLeader(full), FakeRequest.write().toLeader(full));
 
-    assertThat(kind(full.toLeader(cluster.routedCall(false)))).isEqualTo(ErrorKind.OVERLOADED);
+    assertThat(kind(FakeRequest.write().toLeader(full))).isEqualTo(ErrorKind.OVERLOADED);
 
     cluster.leads = true;
     cluster.time.advance(Duration.ofSeconds(1));
-    assertThat(held).allSatisfy(one -> assertThat(one.join()).isEmpty());
-    assertThat(full.toLeader(cluster.routedCall(false)).join()).isEmpty();
+    assertThat(held).allSatisfy(one -> assertThat(one.join()).isEqualTo(FakeRequest.HERE));
+    assertThat(FakeRequest.write().toLeader(full).join()).isEqualTo(FakeRequest.HERE);
   }
 
   @SeededTest
   void usesAllServersOverTime(Gen gen) {
     FakeCluster three = threeServers();
-    Router any = three.router(gen.number(), 100);
+    Router any = three.router(gen.number(), 100, Leadership.NONE);
     Set<Bytes> answered = new HashSet<>();
 
     for (int minute = 0; minute < 120; minute++) {
-      answered.add(any.toServer(three.routedCall(true)).join());
+      answered.add(FakeRequest.of(QUERY).toServer(any).join());
       three.time.advance(Duration.ofMinutes(1));
     }
 
@@ -488,21 +482,17 @@ class RouterTest {
 
   @Test
   void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
-    assertThat(IntStream.range(0, 100).filter(_ -> !router.toLeader(callOf(NOISY)).isDone()))
+    assertThat(
+            IntStream.range(0, 100)
+                .filter(_ -> !FakeRequest.write().by(NOISY).toLeader(router).isDone()))
         .hasSize(88);
-    assertThat(router.hold(NOISY, router.nanos(), () -> {})).isFalse();
 
-    CompletableFuture<Optional<Bytes>> other = router.toLeader(callOf(OTHER));
+    CompletableFuture<Bytes> other = FakeRequest.write().by(OTHER).toLeader(router);
     cluster.leads = true;
     cluster.time.advance(Duration.ofSeconds(2));
 
-    assertThat(other).isCompletedWithValue(Optional.empty());
-    assertThat(router.waitingPlaces("").usedBytes()).isZero();
-  }
-
-  private RoutedCall callOf(CallerId caller) {
-    return new RoutedCall(
-        "api", Bytes.EMPTY, false, Duration.ofMinutes(1), router.nanos(), _ -> false, () -> caller);
+    assertThat(other).isCompletedWithValue(FakeRequest.HERE);
+    assertThat(router.waitingPlaces(null).usedBytes()).isZero();
   }
 
   private static FakeCluster threeServers() {

@@ -3,8 +3,6 @@ package org.consulkv.routing.router;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.api.LimitConfig;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -25,14 +24,13 @@ import org.consulkv.telemetry.metrics.MetricsDump;
 import org.consulkv.telemetry.metrics.MetricsHistory;
 import org.consulkv.telemetry.metrics.SampleMetric;
 import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// `limits.rpc_rate`, `limits.rpc_max_burst` and the metrics.
 class RpcRateLimiterTest {
-  private static final CompletableFuture<Bytes> ANSWER =
-      CompletableFuture.completedFuture(Bytes.EMPTY);
-
-  private final VirtualTime time = new VirtualTime();
+  private final FakeCluster cluster = new FakeCluster();
+  private final VirtualTime time = cluster.time;
   private final Counts counts = new Counts();
   private LimitConfig limits = limits(2, 3);
   private final RpcRateLimiter rateLimiter = RpcRateLimiter.of(() -> limits, time, counts);
@@ -52,8 +50,19 @@ class RpcRateLimiterTest {
         all.requests());
   }
 
+  @BeforeEach
+  void twoServers() {
+    cluster.rateLimiter = rateLimiter;
+    cluster.server("s1", "dc1");
+    cluster.server("s2", "dc1");
+  }
+
+  private CompletableFuture<Bytes> call() {
+    return FakeRequest.write().toServer(cluster.router(1, 10, Router.Leadership.NONE));
+  }
+
   private boolean passes() {
-    return !rateLimiter.call(() -> ANSWER).isCompletedExceptionally();
+    return !call().isCompletedExceptionally();
   }
 
   private int passed(int tries) {
@@ -67,7 +76,7 @@ class RpcRateLimiterTest {
   @Test
   void refusesCallsBeyondTheRate() {
     assertThat(passed(10)).isEqualTo(3);
-    assertThatThrownBy(() -> rateLimiter.call(() -> ANSWER).join())
+    assertThatThrownBy(() -> call().join())
         .cause()
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TOO_MANY_REQUESTS))
@@ -88,14 +97,14 @@ class RpcRateLimiterTest {
   }
 
   @Test
-  void countsAllCallsWithRefusedAndFailedOnes() throws IOException {
-    assertThat(passes()).isTrue();
-    var _ = rateLimiter.call(() -> CompletableFuture.failedFuture(new IllegalStateException()));
-    try (InputStream answer = rateLimiter.exchange(InputStream::nullInputStream)) {
-      assertThat(answer).isEmpty();
-    }
-    assertThatThrownBy(() -> rateLimiter.exchange(InputStream::nullInputStream))
-        .isInstanceOf(ApiException.class);
+  void countsEachRequestOnceWithRefusedAndFailedOnes() {
+    cluster.fails("s1", Reason.UNREACHABLE);
+    assertThat(passed(2)).isEqualTo(2);
+    cluster.fails("s2", Reason.UNREACHABLE);
+    var _ = call();
+    assertThat(passes()).isFalse();
+    time.advance(FakeCluster.HOLD);
+
     assertThat(counts.counted)
         .containsEntry("client.rpc", 4L)
         .containsEntry("client.rpc.failed", 1L)
@@ -105,8 +114,10 @@ class RpcRateLimiterTest {
   @Test
   void doesNotCountCancelledCallsAsFailed() {
     CompletableFuture<Bytes> open = new CompletableFuture<>();
-    assertThat(rateLimiter.call(() -> open)).isSameAs(open);
-    open.cancel(false);
+    cluster.answers.replaceAll((_, _) -> () -> open);
+    call().cancel(false);
+
+    assertThat(open).isCancelled();
     assertThat(counts.counted).doesNotContainKey("client.rpc.failed");
   }
 

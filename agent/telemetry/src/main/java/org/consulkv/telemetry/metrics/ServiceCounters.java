@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.consulkv.server.discovery.catalog.CatalogReads;
+import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -46,7 +47,7 @@ public final class ServiceCounters {
     var _ =
         gateway
             .read(
-                Envelope.of(caller, executor).countedElsewhere(),
+                Envelope.of(caller, executor).with(Charge.exempt().countedElsewhere()),
                 new CatalogReads.Exists(service),
                 QueryOptions.STALE)
             .thenAccept(exists -> {

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -214,7 +215,9 @@ final class AgentQueryHandler implements QueryHandler {
   /// barrier.
   private void confirmState(CatalogAnswers catalog, Pending asked) {
     long index = catalog.server().replica().index();
-    Envelope envelope = Envelope.of(source.token().get(), asked.responder().caller(), loop);
+    var reader = new AtomicReference<Caller>();
+    Envelope envelope =
+        Envelope.of(source.token().get(), asked.responder().caller(), loop).guardedBy(reader::set);
     var read = catalog.server().gateway().read(envelope, new CatalogLookup.LastChange(), options);
     whenDone(
         asked,
@@ -223,7 +226,7 @@ final class AgentQueryHandler implements QueryHandler {
         change -> {
           lastChange = change;
           stateIndex = index;
-          Caller caller = Objects.requireNonNull(envelope.caller());
+          Caller caller = Objects.requireNonNull(reader.get());
           if (!repliesFromCache(
               caller,
               Unpooled.wrappedBuffer(asked.message()),

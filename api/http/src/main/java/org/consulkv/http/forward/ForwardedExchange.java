@@ -16,15 +16,15 @@ import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RequestGate;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.SeenStates;
+import org.consulkv.routing.router.Positions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
 import org.consulkv.server.engine.log.AttemptRefusedException;
+import org.consulkv.server.engine.log.NoOutcomeException;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 
 /// A request that another agent forwarded, with its response in one message.
@@ -39,12 +39,9 @@ final class ForwardedExchange extends ReceivedExchange {
 
   private final CallAllowance allowance = CallAllowance.current();
 
-  private final ReadYourWrites readYourWrites;
   private final RequestGate gate;
   private final MemoryBudget input;
-  private final SeenStates states;
   private final RunningCall answer = new RunningCall();
-  private final @Nullable AttemptReceipt receipt;
   private @Nullable PendingResponse waiting;
   private MemoryBudget.@Nullable Transfer parsed;
 
@@ -52,16 +49,12 @@ final class ForwardedExchange extends ReceivedExchange {
   ForwardedExchange(
       ForwardedRequest request,
       EventLoop loop,
-      ReadYourWrites readYourWrites,
-      SeenStates states,
+      Positions positions,
       RequestGate gate,
       MemoryBudget input) {
-    super(request, loop, states);
-    this.readYourWrites = readYourWrites;
-    this.states = states;
+    super(request, loop, positions);
     this.gate = gate;
     this.input = input;
-    receipt = request.attempt().map(AttemptReceipt::new).orElse(null);
     AsyncErrors.whenDone(
         answer,
         (_, _) -> {
@@ -106,18 +99,20 @@ final class ForwardedExchange extends ReceivedExchange {
   @Override
   public void send(Response reply) {
     responding(reply.status());
-    if (receipt != null && !receipt.isConclusive()) {
+    if (isInquiry() && !reply.isReplay()) {
       reply.release();
-      responding(RETRIED);
-      answer.completeExceptionally(receipt.rejection());
+      reject(NoOutcomeException.rejection(false));
     } else if (reply.status() >= 500
         && (gate.isStopping() || gate.isDiverting())
         && request.method().equals("GET")) {
       reply.release();
-      var _ = rejectRetryable();
+      reject(
+          new RpcException(
+              Reason.UNREACHABLE,
+              gate.isStopping() ? "this server is stopping" : "this server is not healthy"));
     } else if (!reply.reportsWrite() && (reply.isLong() || isTooCostlyAsMessage(reply))) {
       reply.release();
-      var _ = returnForStreaming();
+      returnForStreaming();
     } else if (!reply.isLong()) {
       answer.complete(response(reply, reply.takeBody()).encoded());
     } else {
@@ -159,34 +154,33 @@ final class ForwardedExchange extends ReceivedExchange {
   }
 
   private ForwardedResponse response(Response reply, byte[] body) {
-    return ForwardedResponse.of(
-        reply,
-        body,
-        readYourWrites.applied(),
-        seen(),
-        request.attempt().map(_ -> states.position()));
+    return ForwardedResponse.of(reply, body, header(), request.attempt().isPresent());
   }
 
   @Override
-  public @Nullable AttemptReceipt receipt() {
-    return receipt;
+  public @Nullable WriteAttempt attempt() {
+    return request.attempt().orElse(null);
   }
 
-  /// An inquiry that is not conclusive ends in [#send].
+  private boolean isInquiry() {
+    return request.attempt().filter(WriteAttempt::isInquiry).isPresent();
+  }
+
   @Override
-  public boolean returnAttempt(Throwable failure) {
-    if (receipt == null) {
-      return false;
-    }
-    if (AsyncErrors.cause(failure) instanceof AttemptRefusedException refusal) {
+  public boolean hasClientLeft() {
+    return answer.isCancelled();
+  }
+
+  @Override
+  public void returnToSender(Throwable failure) {
+    if (failure instanceof AttemptRefusedException refusal) {
       responding(RETRIED);
       answer.complete(ForwardedResponse.refused(refusal.next()).encoded());
-      return true;
+    } else if (isInquiry()) {
+      reject(NoOutcomeException.rejection(NoOutcomeException.isFinal(failure)));
+    } else {
+      super.returnToSender(failure);
     }
-    ApiException error = LogErrors.translate(failure);
-    return !receipt.attempt().isInquiry()
-        && error.kind() == ErrorKind.UNKNOWN_OUTCOME
-        && reject(Reason.LOST, String.valueOf(error.getMessage()));
   }
 
   @Override
@@ -200,20 +194,13 @@ final class ForwardedExchange extends ReceivedExchange {
   }
 
   @Override
-  public boolean returnForRetry() {
-    return super.returnForRetry() || (gate.isStopping() && rejectRetryable());
-  }
-
-  @Override
-  public boolean returnForStreaming() {
-    responding(RETRIED);
-    answer.complete(ForwardedResponse.tooLongForMessage(seen()).encoded());
+  public boolean needsShortResponse() {
     return true;
   }
 
-  private boolean rejectRetryable() {
-    return reject(
-        Reason.UNREACHABLE,
-        gate.isStopping() ? "this server is stopping" : "this server is not healthy");
+  @Override
+  public void returnForStreaming() {
+    responding(RETRIED);
+    answer.complete(ForwardedResponse.tooLongForMessage(header()).encoded());
   }
 }

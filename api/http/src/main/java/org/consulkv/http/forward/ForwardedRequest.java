@@ -7,6 +7,7 @@ import java.util.StringJoiner;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.http.route.RequestOrigin;
+import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.server.engine.log.WriteAttempt;
 
 /// A request that one agent forwards to another.
@@ -16,6 +17,7 @@ import org.consulkv.server.engine.log.WriteAttempt;
 /// @param body empty if it exceeded the route's limit, or follows in a stream
 /// @param bodyLength length of the body that the client sent
 /// @param origin the agent and client that it came from, and how often it was forwarded
+/// @param timeLeft how long the sender waits for the response; zero if it does not say
 public record ForwardedRequest(
     String method,
     String target,
@@ -23,7 +25,8 @@ public record ForwardedRequest(
     Bytes body,
     long bodyLength,
     RequestOrigin origin,
-    Optional<WriteAttempt> attempt) {
+    Optional<WriteAttempt> attempt,
+    Duration timeLeft) {
   public ForwardedRequest {
     headers = List.copyOf(headers);
   }
@@ -36,12 +39,14 @@ public record ForwardedRequest(
       Bytes body,
       long bodyLength,
       RequestOrigin origin) {
-    this(method, target, headers, body, bodyLength, origin, Optional.empty());
+    this(method, target, headers, body, bodyLength, origin, Optional.empty(), Duration.ZERO);
   }
 
-  ForwardedRequest attempting(WriteAttempt other) {
+  /// The request for one call.
+  ForwardedRequest on(RoutedCall.Hop hop) {
+    Optional<WriteAttempt> its = Optional.ofNullable(hop.attempt());
     return new ForwardedRequest(
-        method, target, headers, body, bodyLength, origin, Optional.of(other));
+        method, target, headers, body, bodyLength, origin, its, hop.timeout());
   }
 
   ForwardedRequest withBody(Bytes other) {

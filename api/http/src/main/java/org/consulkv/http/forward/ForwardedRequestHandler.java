@@ -35,8 +35,7 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.LengthPrefixed;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.SeenStates;
+import org.consulkv.routing.router.Positions;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.server.engine.error.Overload;
 import org.slf4j.Logger;
@@ -66,8 +65,7 @@ public final class ForwardedRequestHandler {
   private final AccessLog accessLog;
   private final Supplier<EventLoop> loops;
   private final Map<EventLoop, Executor> executors = new ConcurrentHashMap<>();
-  private final ReadYourWrites readYourWrites;
-  private final SeenStates states;
+  private final Positions positions;
 
   /// Finds the handler of a forwarded request.
   public interface Dispatcher {
@@ -82,8 +80,7 @@ public final class ForwardedRequestHandler {
       Dispatcher api,
       int maxHeaderBytes,
       Supplier<EventLoop> loops,
-      ReadYourWrites readYourWrites,
-      SeenStates states,
+      Positions positions,
       ProcessResources resources,
       Timers timers,
       AccessLog accessLog) {
@@ -97,8 +94,7 @@ public final class ForwardedRequestHandler {
     input = resources.input();
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
     this.loops = loops;
-    this.readYourWrites = readYourWrites;
-    this.states = states;
+    this.positions = positions;
   }
 
   /// @param maxBodyBytes the longest body that a route accepts
@@ -123,7 +119,7 @@ public final class ForwardedRequestHandler {
     RequestHandler call = open(request);
     Optional<EventLoop> ofFollower = loopOfFollower(request);
     EventLoop loop = ofFollower.orElseGet(loops);
-    var exchange = new ForwardedExchange(request, loop, readYourWrites, states, gate, input);
+    var exchange = new ForwardedExchange(request, loop, positions, gate, input);
     AsyncErrors.whenDone(exchange.answer(), (_, _) -> exchange.logTo(accessLog));
     if (ofFollower.isPresent()) {
       loop.execute(() -> handle(call, exchange));
@@ -169,10 +165,10 @@ public final class ForwardedRequestHandler {
       Bytes body = call.streamsBody() ? Bytes.EMPTY : body(from, request, call, memory);
       var exchange =
           new ForwardedStreamExchange(
-              request.withBody(body), loops.get(), states, from, to, memory);
+              request.withBody(body), loops.get(), positions, from, to, memory);
       exchange.loop().execute(() -> handle(call, exchange));
       try {
-        exchange.await(readYourWrites);
+        exchange.await();
       } finally {
         exchange.logTo(accessLog);
       }

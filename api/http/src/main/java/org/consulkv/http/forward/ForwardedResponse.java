@@ -4,16 +4,16 @@ import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.routing.router.SeenStates.SeenState;
+import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.server.engine.log.TermPosition;
 
 /// The response to a forwarded request.
 ///
 /// @param lines header lines, each with its line end
-/// @param applied index of the last log entry that the answering server had applied
+/// @param applied for release 2.1, as in the header
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
 ///   stream
-/// @param seen a state that includes the response; empty if either agent runs release 2.0
+/// @param header a state that includes the response; empty if either agent runs release 2.0
 /// @param position for the next attempt; empty unless the request had one
 /// @param isRefused whether the attempt had no effect, and there is no response
 public record ForwardedResponse(
@@ -22,7 +22,7 @@ public record ForwardedResponse(
     Bytes body,
     long applied,
     boolean isLong,
-    Optional<SeenState> seen,
+    Optional<ReplyHeader> header,
     Optional<TermPosition> position,
     boolean isRefused) {
   static ForwardedResponse refused(TermPosition next) {
@@ -30,30 +30,30 @@ public record ForwardedResponse(
         200, Bytes.EMPTY, Bytes.EMPTY, 0, false, Optional.empty(), Optional.of(next), true);
   }
 
-  static ForwardedResponse tooLongForMessage(Optional<SeenState> seen) {
+  static ForwardedResponse tooLongForMessage(ReplyHeader header) {
     return new ForwardedResponse(
-        200, Bytes.EMPTY, Bytes.EMPTY, 0, true, seen, Optional.empty(), false);
+        200, Bytes.EMPTY, Bytes.EMPTY, 0, true, Optional.of(header), Optional.empty(), false);
   }
 
-  static ForwardedResponse of(
-      Response reply,
-      byte[] body,
-      long applied,
-      Optional<SeenState> seen,
-      Optional<TermPosition> position) {
+  /// @param isAttempt whether the request had an attempt
+  static ForwardedResponse of(Response reply, byte[] body, ReplyHeader header, boolean isAttempt) {
     return new ForwardedResponse(
         reply.status(),
         Bytes.owning(reply.lines()),
         Bytes.owning(body),
-        applied,
+        header.applied(),
         false,
-        seen,
-        position,
+        Optional.of(header),
+        isAttempt ? Optional.of(header.position()) : Optional.empty(),
         false);
   }
 
-  boolean isLeaderless() {
-    return seen.filter(SeenState::isLeaderless).isPresent();
+  /// The header, with the parts that release 2.1 sends beside it.
+  ReplyHeader wholeHeader() {
+    ReplyHeader sent = header.orElse(ReplyHeader.NONE);
+    return sent.applied() != 0
+        ? sent
+        : sent.at(position.map(TermPosition::term).orElse(0L), applied);
   }
 
   Bytes encoded() {

@@ -5,7 +5,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.http.listener.HttpLimits;
@@ -14,8 +13,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.LengthPrefixed;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.SeenStates;
+import org.consulkv.routing.router.Positions;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long. A
 /// pending response is not notified if that agent disconnects: writing the response fails.
@@ -32,11 +30,11 @@ final class ForwardedStreamExchange extends ReceivedExchange {
   ForwardedStreamExchange(
       ForwardedRequest request,
       EventLoop loop,
-      SeenStates states,
+      Positions positions,
       InputStream body,
       OutputStream out,
       MemoryBudget.Transfer memory) {
-    super(request, loop, states);
+    super(request, loop, positions);
     this.memory = memory;
     this.body = body;
     this.out = out;
@@ -46,7 +44,7 @@ final class ForwardedStreamExchange extends ReceivedExchange {
   ///
   /// @throws IOException if the connection fails
   /// @throws RpcException if the request must be sent to another agent
-  void await(ReadYourWrites readYourWrites) throws IOException {
+  void await() throws IOException {
     Response reply;
     try {
       reply = answer.join();
@@ -56,9 +54,7 @@ final class ForwardedStreamExchange extends ReceivedExchange {
     reply.sendBody(
         new BufferedOutputStream(out, HttpLimits.PIECE_BYTES),
         (body, pieces) -> {
-          var head =
-              ForwardedResponse.of(
-                  reply, new byte[0], readYourWrites.applied(), seen(), Optional.empty());
+          var head = ForwardedResponse.of(reply, new byte[0], header(), false);
           pieces.write(LengthPrefixed.of(head.encoded()).shared());
           body.writeTo(pieces);
         });

@@ -5,7 +5,7 @@ import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Optional;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
@@ -17,8 +17,8 @@ import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.routing.router.SeenStates;
-import org.consulkv.routing.router.SeenStates.SeenState;
+import org.consulkv.routing.router.Positions;
+import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -32,12 +32,12 @@ abstract class ReceivedExchange implements Exchange {
   final ForwardedRequest request;
   private final RpcPeer peer = RpcPeer.current();
   private final EventLoop loop;
-  private final SeenStates states;
+  private final Positions positions;
   private final RequestTrace trace;
   private volatile int status = CANCELLED;
 
-  ReceivedExchange(ForwardedRequest request, EventLoop loop, SeenStates states) {
-    this.states = states;
+  ReceivedExchange(ForwardedRequest request, EventLoop loop, Positions positions) {
+    this.positions = positions;
     this.request = request;
     this.loop = loop;
     trace = ForwardedHeaders.trace(request.headers());
@@ -49,8 +49,8 @@ abstract class ReceivedExchange implements Exchange {
   }
 
   /// Returns a state that includes the response. Call it after the response was computed.
-  final Optional<SeenState> seen() {
-    return request.origin().seen().map(asked -> states.of(asked.datacenter()));
+  final ReplyHeader header() {
+    return positions.of(request.origin().seen().map(ReplyHeader::datacenter).orElse(""));
   }
 
   /// Notes the status of the response, or [#RETRIED], before it is sent.
@@ -125,23 +125,25 @@ abstract class ReceivedExchange implements Exchange {
   }
 
   @Override
-  public boolean returnToSender() {
-    return reject(Reason.NO_LEADER, LogErrors.NO_LEADER);
+  public Duration timeLeft() {
+    return request.timeLeft();
   }
 
   @Override
-  public boolean returnForRetry() {
-    return request.origin().onlyLeader()
-        ? reject(Reason.NO_LEADER, "this server is not the leader")
-        : states.isLeaderless() && returnToSender();
+  public boolean isForwarded() {
+    return true;
+  }
+
+  @Override
+  public void returnToSender(Throwable failure) {
+    ApiException error = LogErrors.translate(failure);
+    Reason reason = error.kind() == ErrorKind.NO_LEADER ? Reason.NO_LEADER : Reason.LOST;
+    reject(new RpcException(reason, String.valueOf(error.getMessage())));
   }
 
   /// Ends the call without a response.
-  ///
-  /// @return true, also if the sender has cancelled the call
-  final boolean reject(Reason reason, String message) {
+  final void reject(RpcException reason) {
     responding(RETRIED);
-    answer().completeExceptionally(new RpcException(reason, message));
-    return true;
+    answer().completeExceptionally(reason);
   }
 }

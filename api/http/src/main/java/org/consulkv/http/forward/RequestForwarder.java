@@ -1,11 +1,16 @@
 package org.consulkv.http.forward;
 
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.http.listener.PendingResponse;
@@ -22,13 +27,16 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.router.OpenCalls;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.Relay;
-import org.consulkv.routing.router.RetryableWrite;
+import org.consulkv.routing.router.Positions;
+import org.consulkv.routing.router.ReplyHeader;
+import org.consulkv.routing.router.RetryLoop;
 import org.consulkv.routing.router.RetryableWrites;
+import org.consulkv.routing.router.Routable;
 import org.consulkv.routing.router.RoutedCall;
-import org.consulkv.routing.router.Router.Destination;
-import org.consulkv.routing.router.SeenStates;
+import org.consulkv.routing.router.RoutedCall.Answer;
+import org.consulkv.routing.router.RoutedCall.Hop;
+import org.consulkv.routing.router.RoutedCall.Trait;
+import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Timelines;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.blocking.WaitTimes;
@@ -36,16 +44,17 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
-import org.consulkv.server.engine.gateway.Forward;
+import org.consulkv.server.engine.gateway.Deadline;
+import org.consulkv.server.engine.gateway.Destination;
+import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.AttemptRefusedException;
-import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.log.WriteAttempt;
+import org.consulkv.state.acl.Role;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the [Relay] of each HTTP request. Requests whose body or response is long go to the
-/// [StreamingForwarder].
+/// Relays HTTP requests whole, as the front end of their [RetryLoop]. Requests whose body or
+/// response is long go to the [StreamingForwarder].
 ///
 /// Threading: thread-safe.
 public final class RequestForwarder implements Forwarder {
@@ -63,8 +72,8 @@ public final class RequestForwarder implements Forwarder {
   private final FairQueue largeBodies;
   private final Agent agent;
   private final WaitTimes waits;
-  private final ReadYourWrites readYourWrites;
-  private final SeenStates states;
+  private final Router router;
+  private final Positions positions;
   private final StreamingForwarder streams;
   private final RetryableWrites retryable;
 
@@ -83,10 +92,10 @@ public final class RequestForwarder implements Forwarder {
         FairQueue.forHolding(
             BODY_SLOTS,
             QueueLimits.of(MAX_WAITING, MAX_WAIT, timers, Overload.of("large requests")));
-    readYourWrites = new ReadYourWrites(agent.server(), timers);
-    states = agent.cluster().seenStates();
+    router = agent.router();
+    positions = agent.cluster().positions();
     retryable = agent.cluster().retryableWrites();
-    streams = new StreamingForwarder(agent.router(), readYourWrites, states, mayBlock);
+    streams = new StreamingForwarder(timers, positions, mayBlock);
     agent.cluster().timelines().onChange(this::timelineChanged);
   }
 
@@ -112,115 +121,177 @@ public final class RequestForwarder implements Forwarder {
   }
 
   @Override
-  public Forward of(ApiRequest request) {
-    return new HttpRelay(request);
+  public boolean knows(String datacenter) {
+    return router.knows(datacenter);
   }
 
   @Override
-  public CompletableFuture<RetryableWrite> beginWrite(ApiRequest request) {
-    return retryable.begin(request.startNanos());
+  public CompletableFuture<@Nullable WriteAttempt> beginWrite() {
+    return retryable.begin();
   }
 
-  /// Threading: as [Relay].
-  private final class HttpRelay extends Relay {
+  @Override
+  public Consumer<Throwable> retriesOf(ApiRequest request, @Nullable WriteAttempt attempt) {
+    return new Relay(request, attempt);
+  }
+
+  /// A read is cancelled if its client disconnects. A write is not, because it may have been
+  /// executed, and programs send some as they exit.
+  ///
+  /// Threading: as [Routable].
+  private final class Relay implements Routable, Consumer<Throwable>, PendingResponse {
     private final ApiRequest request;
+    private volatile RetryLoop loop;
+    private Destination destination = Destination.ANY_SERVER;
 
-    /// Null unless the request runs as a retryable write.
-    private final @Nullable WriteAttempt attempt;
+    /// Whether the response has been too long for a message.
+    private boolean needsStream;
 
-    private boolean hasAskedOthers;
     private boolean isRepeatedWithoutWait;
 
-    /// The exchange is looked up late, because [#knows] may be called before the body has arrived.
-    HttpRelay(ApiRequest request) {
-      super(
-          agent.router(),
-          readYourWrites,
-          task -> request.exchange().loop().execute(task),
-          request.startNanos());
+    Relay(ApiRequest request, @Nullable WriteAttempt attempt) {
       this.request = request;
-      AttemptReceipt receipt = request.receipt();
-      attempt = receipt == null ? null : receipt.attempt();
+      loop = new RetryLoop(router, this, attempt);
+    }
+
+    /// A streamed body cannot go elsewhere once this server has begun to read it.
+    @Override
+    public void accept(Throwable failure) {
+      boolean isSpent =
+          request.streamsBody()
+              && AsyncErrors.cause(failure) instanceof Redirect redirect
+              && redirect.motive() == Redirect.Motive.FAILED;
+      loop.failed(isSpent ? new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER) : failure);
     }
 
     @Override
-    public void toPrimary(String datacenter) {
-      request.overrideParameter("dc", datacenter);
-      toDatacenter(datacenter);
-    }
-
-    /// The other servers are asked once. After that the request waits for this one, which loads its
-    /// files or learns of a leader meanwhile.
-    @Override
-    public boolean toOtherServer(Runnable again) {
-      if (request.exchange().returnToSender()) {
-        return true;
+    public Role role() {
+      if (!request.exchange().isForwarded()) {
+        return Role.FIRST;
       }
-      if (!hasAskedOthers && !isStream()) {
-        hasAskedOthers = true;
-        relay(new Hop(router.anyServer(), request.startNanos(), false, false), again);
-      } else if (!hold(again)) {
-        request.sendError(
-            request.isWrite()
-                ? new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER)
-                : replica().refusal());
-      }
-      return true;
-    }
-
-    /// A streamed body may have been read.
-    @Override
-    public boolean retry(Runnable here) {
-      return isStream() ? returnForRetry() : super.retry(here);
+      boolean passesNothingOn =
+          request.origin().orElseThrow().onlyLeader()
+              || positions.isLeaderless()
+              || agent.rpc().gate().isStopping();
+      return passesNothingOn ? Role.LAST : Role.RELAY;
     }
 
     @Override
-    protected boolean returnForRetry() {
-      return request.exchange().returnForRetry();
+    public Deadline deadline() {
+      return request.deadline();
     }
 
     @Override
-    protected CallerId caller() {
+    public long sinceNanos() {
+      return blocks() ? router.nanos() : request.startNanos();
+    }
+
+    @Override
+    public CallerId caller() {
       return RequestBudget.knownCallerId(request);
+    }
+
+    @Override
+    public void runHere(@Nullable WriteAttempt attempt, boolean readsHere) {
+      request.serveAgain(attempt, readsHere);
     }
 
     /// Agents that disagree about the leader or a datacenter's name could forward a request
     /// forever.
     @Override
-    protected void relay(Hop hop, Runnable here) {
+    public RoutedCall callTo(Destination to) {
       if (request.origin().filter(origin -> !origin.mayBeForwarded()).isPresent()) {
-        request.sendError(
-            new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often"));
-      } else if (attempt != null
-          && hop.to() instanceof Destination.Datacenter(String name)
-          && router.isRemote(name)) {
-        request.fail(new AttemptRefusedException(TermPosition.NONE));
-      } else if (isStream()) {
-        streams.send(request, hop.to(), forwarded(hop, request.target()));
-      } else {
-        super.relay(hop, here);
+        throw new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often");
       }
+      destination = to;
+      if (to instanceof Destination.Datacenter(String name) && !name.equals(request.datacenter())) {
+        request.overrideParameter("dc", name); // the primary one, or the one that the body names
+      }
+      if (request.route().has(Route.Trait.STREAMS_BODY)) {
+        return streams.callFor(request, to, forwarded(request.target(), Bytes.EMPTY, 0));
+      }
+      Bytes body = Bytes.owning(request.exchange().body());
+      long length = request.exchange().bodyLength();
+      if (needsStream) { // a blocking query has already ended
+        String target = ForwardedRequest.withoutWaiting(request.target());
+        return streams.callFor(request, to, forwarded(target, body, length));
+      }
+      if (blocks() && !request.waitIsOverridden()) {
+        requestedWait().ifPresent(this::applyOwnWait);
+      }
+      ForwardedRequest forwarded = forwarded(request.target(), body, length);
+      Duration wait = blocks() ? longestWait() : Duration.ZERO;
+      if (isRead()) {
+        request.exchange().setPending(this);
+      }
+      return new RoutedCall(
+          traits(),
+          agent.config().limits().rpcClientTimeout().plus(wait),
+          hop ->
+              send(
+                  hop, hop.isRepetition() && !wait.isZero() ? restOf(wait, forwarded) : forwarded));
     }
 
-    @Override
-    protected CompletableFuture<Optional<Bytes>> send(Destination to, RoutedCall call) {
-      int slots = call.request().length() / BYTES_PER_SLOT;
-      if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
-        return tracked(to, retryable.endingWithTerm(attempt, router.send(to, call)));
+    private ForwardedRequest forwarded(String target, Bytes body, long bodyLength) {
+      boolean isToLeader = destination instanceof Destination.Leader;
+      return new ForwardedRequest(
+          request.methodName(),
+          target,
+          ForwardedHeaders.of(request),
+          body,
+          bodyLength,
+          RequestOrigin.of(request, isToLeader, positions.of(request.datacenter())));
+    }
+
+    private Set<Trait> traits() {
+      Set<Trait> traits = EnumSet.noneOf(Trait.class);
+      if (isRead()) {
+        traits.add(Trait.QUERY);
       }
-      return RequestBudget.callerId(request)
-          .thenCompose(caller ->
-              largeBodies.run(
-                  caller,
-                  slots,
-                  0,
-                  () -> retryable.endingWithTerm(attempt, router.send(to, call))));
+      if (blocks()) {
+        traits.add(Trait.BLOCKS);
+      }
+      if ((!request.datacenter().isEmpty() && router.isRemote(request.datacenter()))
+          || (request.route().path().equals("/v1/query/") && request.path().endsWith("/execute"))) {
+        traits.add(Trait.INDIRECT);
+      }
+      return traits;
+    }
+
+    private CompletableFuture<Answer> send(Hop hop, ForwardedRequest forwarded) {
+      String method = (hop.attempt() == null ? ApiCalls.API : ApiCalls.API_ATTEMPT).name();
+      Bytes encoded = ApiCalls.API.encodeRequest(forwarded.on(hop));
+      Function<Bytes, Answer> decoder = reply -> decode(reply, hop.attempt());
+      int slots = encoded.length() / BYTES_PER_SLOT;
+      if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
+        return tracked(hop.call(method, encoded, decoder));
+      }
+      var answer = new CompletableFuture<Answer>();
+      Supplier<CompletableFuture<Answer>> call =
+          () -> {
+            if (answer.isDone()) {
+              return answer;
+            }
+            CompletableFuture<Answer> sent = hop.call(method, encoded, decoder);
+            AsyncErrors.whenDone(answer, (_, _) -> sent.cancel(false));
+            return sent;
+          };
+      AsyncErrors.report(
+          RequestBudget.callerId(request)
+              .thenCompose(caller -> largeBodies.run(caller, slots, 0, call))
+              .thenApply(answer::complete)
+              .exceptionally(answer::completeExceptionally));
+      return answer;
     }
 
     /// Ends a wait with [TimelineChanged], also if that has happened before the request was
     /// forwarded, as while it waited on a view.
-    private <T> CompletableFuture<T> tracked(Destination to, CompletableFuture<T> answer) {
-      if (!request.isWrite() && blocks() && to instanceof Destination.Datacenter(String name)) {
+    private CompletableFuture<Answer> tracked(CompletableFuture<Answer> answer) {
+      if (blocks() && !(destination instanceof Destination.Leader)) {
+        String name =
+            destination instanceof Destination.Datacenter(String other)
+                ? other
+                : router.datacenter();
         waiting.add(answer, name);
         Long replaced = replacedNanos.get(name);
         if (replaced != null && replaced - request.startNanos() > 0 && !isRepeatedWithoutWait) {
@@ -230,47 +301,10 @@ public final class RequestForwarder implements Forwarder {
       return answer;
     }
 
-    @Override
-    protected RoutedCall encode(Hop hop) {
-      boolean read = request.methodName().equals("GET");
-      boolean immediate = read && !request.query().has("index");
-      Duration timeout = agent.config().limits().rpcClientTimeout();
-      if (read && blocks() && !request.waitIsOverridden()) {
-        requestedWait().ifPresent(this::applyOwnWait);
-      }
-      ForwardedRequest plain = forwarded(hop, request.target());
-      ForwardedRequest forwarded = attempt == null ? plain : plain.attempting(attempt);
-      boolean waitsForChange = read && blocks();
-      Duration wait = waitsForChange ? longestWait() : Duration.ZERO;
-      RoutedCall call =
-          new RoutedCall(
-                  (attempt == null ? ApiCalls.API : ApiCalls.API_ATTEMPT).name(),
-                  ApiCalls.API.encodeRequest(forwarded),
-                  read || (attempt != null && attempt.isInquiry()),
-                  timeout.plus(wait),
-                  hop.sinceNanos(),
-                  answer -> immediate || ForwardedResponse.decode(answer).status() >= 500,
-                  this::caller)
-              .indirect(mayLeaveDatacenter());
-      if (!read) {
-        return call;
-      }
-      return call.asQuery(
-          new RoutedCall.Query(
-              waitsForChange,
-              () -> wait.isZero() ? call.request() : withRestOf(wait, forwarded),
-              answer -> ForwardedResponse.decode(answer).isLeaderless()));
-    }
-
-    private boolean mayLeaveDatacenter() {
-      return (!request.datacenter().isEmpty() && router.isRemote(request.datacenter()))
-          || (request.route().path().equals("/v1/query/") && request.path().endsWith("/execute"));
-    }
-
-    /// Encodes a blocking query for a further attempt. Its server adds up to a sixteenth again.
-    private Bytes withRestOf(Duration longest, ForwardedRequest query) {
+    /// A blocking query for a further call. Its server adds up to a sixteenth again.
+    private ForwardedRequest restOf(Duration longest, ForwardedRequest query) {
       long leftNanos = longest.toNanos() / 17 * 16 - (agent.clock().nanos() - request.startNanos());
-      return ApiCalls.API.encodeRequest(query.waiting(Duration.ofNanos(leftNanos)));
+      return query.waiting(Duration.ofNanos(leftNanos));
     }
 
     /// If this agent's settings change the wait, it asks for the changed one. Otherwise the other
@@ -295,100 +329,91 @@ public final class RequestForwarder implements Forwarder {
       }
     }
 
-    private ForwardedRequest forwarded(Hop hop, String target) {
-      return new ForwardedRequest(
-          request.methodName(),
-          target,
-          ForwardedHeaders.of(request),
-          isStream() ? Bytes.EMPTY : Bytes.owning(request.exchange().body()),
-          isStream() ? 0 : request.exchange().bodyLength(),
-          RequestOrigin.of(request, hop.isToLeader(), states.of(request.datacenter())));
+    private Answer decode(Bytes encoded, @Nullable WriteAttempt attempt) {
+      ForwardedResponse response = ForwardedResponse.decode(encoded);
+      ReplyHeader header = response.wholeHeader();
+      return new Answer(
+          header.isLeaderless(),
+          (isRead() && !request.query().has("index")) || response.status() >= 500,
+          () -> deliver(response, header, attempt));
     }
 
-    @Override
-    protected DecodedAnswer decode(Hop hop, Bytes answer) {
-      ForwardedResponse response = ForwardedResponse.decode(answer);
-      return new DecodedAnswer(response.applied(), () -> deliver(hop, response));
-    }
-
-    /// If the response is too long for a message, the request is repeated as a stream, without
-    /// blocking: the blocking query has already ended.
-    private void deliver(Hop hop, ForwardedResponse response) {
+    private void deliver(
+        ForwardedResponse response, ReplyHeader header, @Nullable WriteAttempt attempt) {
       if (attempt != null && (response.isRefused() || response.isLong())) {
         // A server asks for a stream before it runs the write, and a stream carries no attempt.
         Invariant.check(response.isRefused() || !attempt.isInquiry(), "an inquiry needs a stream");
-        request.fail(new AttemptRefusedException(response.position().orElse(TermPosition.NONE)));
-        return;
+        throw new AttemptRefusedException(response.position().orElse(TermPosition.NONE));
       }
-      response.position().ifPresent(request::answeredAt);
-      response.seen().ifPresent(request.isWrite() ? states::addWritten : states::add);
+      positions.add(header, request.isWrite());
       if (response.status() == 403 && agent.server().isEmpty()) {
         agent.views().recheck(request.effectiveToken());
       }
-      if (!response.isLong()) {
+      if (response.isLong() && request.exchange().needsShortResponse()) {
+        request.exchange().returnForStreaming();
+      } else if (response.isLong()) {
+        sendAgain(() -> needsStream = true);
+      } else if (destination instanceof Destination.Leader && !isRead()) {
+        AsyncErrors.whenDone(
+            positions.reached(header.applied()), (_, _) -> request.send(response.reply()));
+      } else {
         request.send(response.reply());
-      } else if (!request.exchange().returnForStreaming()) {
-        streams.send(
-            request, hop.to(), forwarded(hop, ForwardedRequest.withoutWaiting(request.target())));
       }
     }
 
-    @Override
-    protected void fail(Hop hop, Throwable failure) {
-      if (AsyncErrors.cause(failure) instanceof TimelineChanged) {
-        request
-            .exchange()
-            .loop()
-            .execute(() -> {
-              isRepeatedWithoutWait = true;
-              request.overrideParameter("wait", "1ms");
-              super.relay(new Hop(hop.to(), router.nanos(), hop.isRead(), hop.holds()), () -> {});
-            });
-        return;
-      }
-      boolean lacksState =
-          hop.isRead() && LogErrors.isNoLeader(failure) && !replica().hasValidState();
-      request.fail(lacksState ? replica().refusal() : failure);
-    }
-
-    /// An inquiry is not cancelled, because its write may follow, and needs the body.
-    @Override
-    protected void cancelOnDisconnect(CompletableFuture<?> answer) {
-      if (answer.isDone() || attempt != null) {
-        return;
-      }
+    /// Sends another form of the request, which has had no effect, to the same destination.
+    private void sendAgain(Runnable change) {
       request
           .exchange()
-          .setPending(
-              new PendingResponse() {
-                @Override
-                public boolean isForChange() {
-                  return blocks();
-                }
+          .loop()
+          .execute(() -> {
+            change.run();
+            loop = new RetryLoop(router, this, null);
+            loop.failed(Redirect.to(destination));
+          });
+    }
 
-                @Override
-                public void onClientDisconnected() {
-                  answer.cancel(false);
-                }
+    @Override
+    public void fail(Throwable failure) {
+      if (failure instanceof TimelineChanged) {
+        sendAgain(() -> {
+          isRepeatedWithoutWait = true;
+          request.overrideParameter("wait", "1ms");
+        });
+      } else {
+        request.sendError(failure);
+      }
+    }
 
-                @Override
-                public void answerNow() {
-                  answer.completeExceptionally(
-                      new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
-                }
-              });
+    @Override
+    public void returnToSender(Throwable failure) {
+      request.exchange().returnToSender(failure);
+    }
+
+    @Override
+    public boolean isForChange() {
+      return blocks();
+    }
+
+    @Override
+    public void onClientDisconnected() {
+      loop.cancel();
+    }
+
+    /// A stream follows by itself.
+    @Override
+    public void answerNow() {
+      if (!needsStream) {
+        loop.interrupt(new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
+      }
+    }
+
+    private boolean isRead() {
+      return request.methodName().equals("GET");
     }
 
     private boolean blocks() {
-      return !request.query().first("index").isEmpty();
-    }
-
-    private boolean isStream() {
-      return request.route().has(Route.Trait.STREAMS_BODY);
-    }
-
-    private ReplicaStatus replica() {
-      return agent.server().orElseThrow().replica();
+      return isRead() && !request.query().first("index").isEmpty();
     }
   }
 }

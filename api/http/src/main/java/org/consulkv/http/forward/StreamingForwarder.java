@@ -7,9 +7,11 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
@@ -19,14 +21,18 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.routing.router.LengthPrefixed;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.Router;
-import org.consulkv.routing.router.Router.Destination;
-import org.consulkv.routing.router.SeenStates;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.routing.router.Positions;
+import org.consulkv.routing.router.ReplyHeader;
+import org.consulkv.routing.router.RoutedCall;
+import org.consulkv.routing.router.RoutedCall.Answer;
+import org.consulkv.routing.router.RoutedCall.Trait;
+import org.consulkv.routing.router.StreamedRequest;
 import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.gateway.Destination;
 
 /// Forwards requests with a long body or response as streams. Each uses its own connection to the
 /// other agent, so their number is limited; further requests are queued fairly by caller.
@@ -49,29 +55,23 @@ final class StreamingForwarder {
   /// Largest response to an upload, which is a short message.
   private static final int MESSAGE_BYTES = 1 << 20;
 
-  private final Router router;
-  private final ReadYourWrites readYourWrites;
-  private final SeenStates states;
+  private final Positions positions;
   private final Executor mayBlock;
   private final QueueLimits queue;
   private final FairQueue responses;
   private final FairQueue unverifiedUploads;
   private final Map<String, FairQueue> uploadsByRoute = new ConcurrentHashMap<>();
 
-  StreamingForwarder(
-      Router router, ReadYourWrites readYourWrites, SeenStates states, Executor mayBlock) {
-    this.states = states;
-    this.readYourWrites = readYourWrites;
-    this.router = router;
+  StreamingForwarder(Timers timers, Positions positions, Executor mayBlock) {
+    this.positions = positions;
     this.mayBlock = mayBlock;
     queue =
-        QueueLimits.of(
-            MAX_WAITING, MAX_WAIT, router.timers(), Overload.of("uploads and long responses"));
+        QueueLimits.of(MAX_WAITING, MAX_WAIT, timers, Overload.of("uploads and long responses"));
     responses = FairQueue.forHolding(MAX_RESPONSES, queue);
     unverifiedUploads = FairQueue.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
   }
 
-  void send(ApiRequest request, Destination place, ForwardedRequest forwarded) {
+  RoutedCall callFor(ApiRequest request, Destination place, ForwardedRequest forwarded) {
     Bytes head =
         LengthPrefixed.of(ApiCalls.API_STREAM.encodeRequest(forwarded.withBody(Bytes.EMPTY)));
     InputStream known = new ByteArrayInputStream(head.concat(forwarded.body()).shared());
@@ -79,9 +79,13 @@ final class StreamingForwarder {
         request.streamsBody()
             ? new SequenceInputStream(known, request.exchange().bodyStream())
             : known;
-    request.follow(
-        slotsFor(request).thenCombine(RequestBudget.callerId(request), Waiting::new),
-        waiting -> mayBlock.execute(() -> relay(request, place, whole, waiting)));
+    var streamed = new StreamedRequest(ApiCalls.API_STREAM.name(), whole);
+    CompletableFuture<Waiting> waiting =
+        slotsFor(request).thenCombine(RequestBudget.callerId(request), Waiting::new);
+    return new RoutedCall(
+        request.isWrite() ? Set.of() : Set.of(Trait.IDEMPOTENT),
+        RpcClient.HELD,
+        hop -> exchange(request, place, () -> streamed.exchange(hop), waiting));
   }
 
   private record Waiting(FairQueue slots, CallerId caller) {}
@@ -97,25 +101,39 @@ final class StreamingForwarder {
         .thenApply(passes -> passes ? uploads : unverifiedUploads);
   }
 
-  /// @param whole the request with its body; repeatable unless the body is streamed
-  private void relay(ApiRequest request, Destination place, InputStream whole, Waiting waiting) {
-    try (whole) {
-      StreamedResponse answer =
-          new StreamedResponse(place, whole, waiting.slots().await(waiting.caller()));
+  /// If the answer is cancelled meanwhile, the response is closed.
+  private CompletableFuture<Answer> exchange(
+      ApiRequest request,
+      Destination place,
+      Supplier<InputStream> call,
+      CompletableFuture<Waiting> waiting) {
+    var answer = new CompletableFuture<Answer>();
+    AsyncErrors.report(
+        waiting
+            .thenAcceptAsync(
+                it -> {
+                  Response reply = receive(request, place, call, it.slots().await(it.caller()));
+                  if (!answer.complete(new Answer(false, false, () -> request.send(reply)))) {
+                    reply.release();
+                  }
+                },
+                mayBlock)
+            .handle((_, failure) -> failure == null || answer.completeExceptionally(failure)));
+    return answer;
+  }
+
+  private Response receive(
+      ApiRequest request, Destination place, Supplier<InputStream> call, FairQueue.Slot slot) {
+    try {
+      var response = new StreamedResponse(call, slot);
       try {
-        request.send(answer.reply(request, place));
+        return response.reply(request, place);
       } catch (IOException | RuntimeException e) {
-        answer.close();
+        response.close();
         throw e;
       }
     } catch (IOException e) {
-      request.sendError(
-          new ApiException(
-              ErrorKind.UNKNOWN_OUTCOME,
-              "the connection failed before the response arrived: " + e.getMessage(),
-              e));
-    } catch (RuntimeException e) {
-      request.sendError(e);
+      throw StreamedRequest.brokenConnection(e);
     }
   }
 
@@ -125,11 +143,11 @@ final class StreamingForwarder {
     private final InputStream in;
     private boolean closed;
 
-    StreamedResponse(Destination place, InputStream whole, FairQueue.Slot slot) throws IOException {
+    StreamedResponse(Supplier<InputStream> call, FairQueue.Slot slot) {
       this.slot = slot;
       try {
-        in = router.exchange(place, ApiCalls.API_STREAM.name(), whole);
-      } catch (IOException | RuntimeException e) {
+        in = call.get();
+      } catch (RuntimeException e) {
         slot.close();
         throw e;
       }
@@ -138,9 +156,10 @@ final class StreamingForwarder {
     /// The response to the client, which closes this when it is released.
     Response reply(ApiRequest request, Destination place) throws IOException {
       ForwardedResponse head = ForwardedResponse.decode(LengthPrefixed.read(in));
-      head.seen().ifPresent(request.isWrite() ? states::addWritten : states::add);
+      ReplyHeader header = head.wholeHeader();
+      positions.add(header, request.isWrite());
       if (request.isWrite() && place instanceof Destination.Leader) {
-        readYourWrites.reached(head.applied()).join();
+        positions.reached(header.applied()).join();
       }
       if (!request.streamsBody() && head.status() == 200) {
         Response reply =

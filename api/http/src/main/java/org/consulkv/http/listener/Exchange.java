@@ -10,7 +10,7 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by
@@ -92,40 +92,36 @@ public interface Exchange {
   /// already done so, and if the listener stops. This frees the body.
   void setPending(PendingResponse answer);
 
-  /// Returns the request to the agent that forwarded it, because this agent knows no leader. The
-  /// request must not have had any effect.
-  ///
-  /// @return true if the other agent retries elsewhere; false if this agent must send an error
-  ///   response
-  default boolean returnForRetry() {
-    return false;
-  }
-
-  /// Asks the agent that forwarded the request to try another server, because this one has no
-  /// usable state.
-  ///
-  /// @return false if the request is from a client
-  default boolean returnToSender() {
-    return false;
-  }
-
-  /// Asks the agent that forwarded the request to send it again as a stream, because the response
-  /// is long.
-  ///
-  /// @return true if it will; false if the response must be sent now
-  default boolean returnForStreaming() {
-    return false;
+  /// How long the sender waits for the response; zero if it does not say.
+  default Duration timeLeft() {
+    return Duration.ZERO;
   }
 
   /// The attempt of a retryable write that another agent has sent; null if there is none.
-  default @Nullable AttemptReceipt receipt() {
+  default @Nullable WriteAttempt attempt() {
     return null;
   }
 
-  /// Returns an attempt that was refused, or whose outcome is unknown, to the agent that made it.
-  ///
-  /// @return false for any other failure, which needs an error response
-  default boolean returnAttempt(Throwable failure) {
+  /// Whether another agent has forwarded the request.
+  default boolean isForwarded() {
     return false;
+  }
+
+  /// Ends a forwarded request without a response, so that its sender decides what follows.
+  ///
+  /// @param failure a missing leader, an unknown outcome, a refused attempt, or whatever has ended
+  ///   an inquiry
+  default void returnToSender(Throwable failure) {
+    throw new IllegalStateException("the request is from a client", failure);
+  }
+
+  /// Whether the request was forwarded in one message, which cannot take a long response.
+  default boolean needsShortResponse() {
+    return false;
+  }
+
+  /// Ends a request that [#needsShortResponse], so that its sender repeats it as a stream.
+  default void returnForStreaming() {
+    throw new IllegalStateException("the response may have any length");
   }
 }

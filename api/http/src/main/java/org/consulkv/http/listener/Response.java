@@ -68,6 +68,7 @@ public final class Response {
   private boolean compressible = true;
   private boolean close;
   private boolean reportsWrite;
+  private boolean isReplay;
   private boolean readOnly;
 
   /// Whether the [ErrorHeaders] have yet to be added.
@@ -326,6 +327,16 @@ public final class Response {
   public Response reportsWrite(boolean changed) {
     reportsWrite = changed;
     return this;
+  }
+
+  /// Marks the response to an inquiry that follows from the outcome of its write.
+  public Response asReplay() {
+    isReplay = true;
+    return this;
+  }
+
+  public boolean isReplay() {
+    return isReplay;
   }
 
   public boolean reportsWrite() {

@@ -13,8 +13,10 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.state.Indexed;
+import org.jspecify.annotations.Nullable;
 
-/// Sends the result of a blocking query. There may be very many, so it does not keep the request.
+/// Sends the result of a blocking query. There may be very many, so it does not keep the request
+/// while it waits.
 ///
 /// Threading: its connection's event loop.
 final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
@@ -25,10 +27,15 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
   private final ReadOptions options;
   private final ResponseSettings settings;
   private final boolean hasToken;
+
+  /// Null once the query waits.
+  private @Nullable ApiRequest request;
+
   private ParkedQuery wait = ParkedQuery.ANSWERED;
 
   BlockedRead(ReadHandler reading, ApiRequest request, ReadOptions options) {
     this.reading = reading;
+    this.request = request;
     api = request.api();
     route = request.route();
     exchange = request.exchange();
@@ -52,13 +59,18 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
 
   @Override
   public void fail(RuntimeException failure) {
-    if (!LogErrors.isNoLeader(failure) || !exchange.returnToSender()) {
+    if (request != null) {
+      request.fail(failure);
+    } else if (exchange.isForwarded() && LogErrors.isNoLeader(failure)) {
+      exchange.returnToSender(failure);
+    } else {
       exchange.send(api.failure(route, "GET", settings, failure, ApiErrors.Progress.READ_ONLY));
     }
   }
 
   @Override
   public void waiting(ParkedQuery started) {
+    request = null;
     wait = started;
     exchange.setPending(this);
   }

@@ -159,7 +159,7 @@ public final class ReadHandler {
     Admitted admitted = request.admitted();
     request.follow(
         request.api().gateway().run(admitted, read, options.query(queryBytes(request))),
-        found -> then.accept(found.value(), options.answered(admitted.envelope().freshness())));
+        found -> then.accept(found.value().value(), options.answered(found.freshness())));
   }
 
   /// As [#read], for an action that is a query.
@@ -176,7 +176,7 @@ public final class ReadHandler {
     Admitted admitted = request.admitted();
     request.follow(
         request.api().gateway().run(admitted, action, options.query(0)),
-        result -> then.accept(result, options.answered(admitted.envelope().freshness())));
+        result -> then.accept(result.value(), options.answered(result.freshness())));
   }
 
   /// These parameters are applied before the permissions.

@@ -11,6 +11,7 @@ import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 
 /// The parts of an agent that all requests use.
@@ -19,6 +20,7 @@ import org.consulkv.server.engine.gateway.Gateway;
 public final class Api {
   private final ApiConfig config;
   private final Gateway gateway;
+  private final Envelope.Target target;
   private final Forwarder forwarder;
   private final Authenticator access;
   private final BodyDecoder bodies;
@@ -42,6 +44,7 @@ public final class Api {
     this.config = config;
     this.gateway = gateway;
     this.forwarder = forwarder;
+    target = new Envelope.Target("", forwarder::knows, false);
     this.access = access;
     this.bodies = bodies;
 
@@ -52,6 +55,11 @@ public final class Api {
 
   public ApiConfig config() {
     return config;
+  }
+
+  /// For a request that names no datacenter.
+  Envelope.Target target() {
+    return target;
   }
 
   public Gateway gateway() {

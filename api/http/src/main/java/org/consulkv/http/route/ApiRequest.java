@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,17 +22,21 @@ import org.consulkv.http.route.ApiErrors.Progress;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
-import org.consulkv.routing.router.RetryableWrite;
+import org.consulkv.routing.router.RetryLoop;
+import org.consulkv.routing.router.Routable;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Admission;
 import org.consulkv.server.engine.gateway.Admitted;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.consulkv.server.engine.gateway.Charge;
+import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.NoOutcomeException;
 import org.consulkv.server.engine.log.QueryOptions;
-import org.consulkv.server.engine.log.TermPosition;
+import org.consulkv.server.engine.log.ReplayedException;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Caller;
@@ -78,8 +83,17 @@ public final class ApiRequest implements Admission {
 
   private boolean usesToken;
 
-  /// Null unless this is the first agent of a retryable write.
-  private volatile @Nullable RetryableWrite write;
+  /// As of the last authentication; null before the first.
+  private @Nullable Caller caller;
+
+  /// Null until a pass through the gateway has failed.
+  private @Nullable Consumer<Throwable> retries;
+
+  /// Whether the present pass only asks what has become of an earlier attempt.
+  private volatile boolean isInquiry;
+
+  /// Whether its last operation has had the outcome of that attempt.
+  private volatile boolean isReplayed;
 
   /// The last admission; null before the first.
   private @Nullable Admitted admitted;
@@ -149,7 +163,7 @@ public final class ApiRequest implements Admission {
     try {
       read.query = QueryString.of(readTarget);
       read.isQueryParsed = true;
-      api.gateway().admit(read.enclose(true), read);
+      read.admit(read.enclose(true, Charge.exempt(), null));
     } catch (QueryString.Malformed e) {
       read.sendError(e);
     }
@@ -161,18 +175,20 @@ public final class ApiRequest implements Admission {
       measureDelay(); // a reset closes the socket as soon as this request has been read
     }
     if (beginsRetryableWrite()) {
-      follow(
-          api.forwarder().beginWrite(this),
-          begun -> {
-            write = begun;
-            api.gateway().admit(limited(enclose(true)), this);
-          });
+      follow(api.forwarder().beginWrite(), attempt -> admit(enclose(true, charge(), attempt)));
     } else if (route.has(Route.Trait.PRESENCE) && origin == null) {
       // Another agent could not find that out.
-      follow(detectAbandonment(), _ -> api.gateway().admit(limited(enclose(true)), this));
+      follow(detectAbandonment(), _ -> admit(enclose(true, charge(), null)));
     } else {
-      api.gateway().admit(limited(enclose(true)), this);
+      admit(enclose(true, charge(), exchange().attempt()));
     }
+  }
+
+  private void admit(Envelope next) {
+    envelope = next;
+    isInquiry = next.attempt() != null && next.attempt().isInquiry();
+    isReplayed = false;
+    api.gateway().admit(next, this);
   }
 
   /// Finds out the [#delay], and whether the client has left by now. Completes on the event loop. A
@@ -225,29 +241,19 @@ public final class ApiRequest implements Admission {
         && (datacenter().isEmpty() || datacenter().equals(api.config().datacenter()));
   }
 
-  /// Runs the next step of a retryable write. The request has been counted already.
-  private void serveAgain() {
+  /// As [Routable#runHere]. Any thread.
+  public void serveAgain(@Nullable WriteAttempt attempt, boolean readsHere) {
     exchange()
         .loop()
         .execute(() -> {
-          envelope =
-              envelope().further().attempting(receipt()).forwardedBy(api.forwarder().of(this));
-          api.gateway().admit(envelope, this);
+          Envelope again = enclose(true, envelope().records().charge(), attempt);
+          admit(readsHere ? again.with(again.target().readingHere()) : again);
         });
   }
 
-  /// The attempt or inquiry as which the request runs now; null for an ordinary request.
-  public @Nullable AttemptReceipt receipt() {
-    RetryableWrite own = write;
-    return own != null ? own.receipt() : exchange == null ? null : exchange.receipt();
-  }
-
-  /// Records the position that came with the response to a forwarded attempt.
-  public void answeredAt(TermPosition position) {
-    RetryableWrite own = write;
-    if (own != null) {
-      own.answeredAt(position);
-    }
+  /// How long the client, or the agent that has sent the request, waits for it.
+  public Deadline deadline() {
+    return Deadline.after(exchange().timeLeft(), startNanos, exchange()::hasClientLeft);
   }
 
   /// Passes the request to the gateway, for a step that needs no token and must run on this agent.
@@ -256,7 +262,7 @@ public final class ApiRequest implements Admission {
   public void serveHere(boolean counts, Runnable step) {
     api.gateway()
         .admit(
-            counts ? limited(enclose(false)) : enclose(false),
+            enclose(false, counts ? charge() : Charge.exempt(), null),
             admission(Placement.AGENT, step, this::fail));
   }
 
@@ -265,13 +271,13 @@ public final class ApiRequest implements Admission {
   /// @param permitted runs if the request is still permitted
   /// @param denied receives the error otherwise
   public void authorizeAgain(Runnable permitted, Consumer<Throwable> denied) {
-    api.gateway().admit(enclose(true), admission(Placement.AGENT, permitted, denied));
+    api.gateway()
+        .admit(enclose(true, Charge.exempt(), null), admission(Placement.AGENT, permitted, denied));
   }
 
   /// Admits the request again with its token, which its route has ignored so far.
   public void authenticate(Runnable step) {
-    api.gateway()
-        .admit(envelope().further().ignoringToken(false), admission(placement(), step, this::fail));
+    api.gateway().admit(envelope().ignoringToken(false), admission(placement(), step, this::fail));
   }
 
   /// Runs a step after work on another thread, with the token and the leader of that time.
@@ -292,33 +298,41 @@ public final class ApiRequest implements Admission {
   private void adopt(Admitted result) {
     admitted = result;
     envelope = result.envelope();
+    caller = result.caller();
   }
 
-  private Envelope enclose(boolean guarded) {
+  private Envelope enclose(boolean guarded, Charge charge, @Nullable WriteAttempt attempt) {
     boolean isEnabled = api.access().isEnabled();
     usesToken = guarded && isEnabled && guard().kind() != Guard.Kind.OPEN;
     boolean checksToken = usesToken && !ViewedRequests.includes(this);
-    Envelope made =
-        Envelope.of(effectiveToken(), RequestOrigin.addressOf(this), exchange().loop())
-            .auditedBy(audit())
-            .tracedBy(exchange().trace())
-            .forwardedBy(api.forwarder().of(this))
-            .addressedTo(datacenter())
-            .attempting(receipt())
-            .ignoringToken(isEnabled && !checksToken);
-    if (origin != null) {
-      origin.describeTo(made, api.config().datacenter());
-    }
-    envelope = checksToken ? made.guardedBy(caller -> guard().check(this, caller)) : made;
-    return made;
+    CallerId address = RequestOrigin.addressOf(this);
+    envelope =
+        new Envelope(
+            new Envelope.Credentials(
+                effectiveToken(),
+                address,
+                isEnabled && !checksToken ? Caller.unauthenticated(audit()).from(address) : null,
+                checksToken ? this::passGuard : _ -> {}),
+            origin == null ? Envelope.Sender.CLIENT : origin.sender(api.config().datacenter()),
+            api.target().in(datacenter()),
+            deadline(),
+            attempt,
+            new Envelope.Records(audit(), exchange().trace(), charge),
+            exchange().loop());
+    return envelope;
   }
 
-  private Envelope limited(Envelope made) {
-    String name = route.path();
+  /// Notes the caller first, so that the audit log names one that is denied.
+  private void passGuard(Caller found) {
+    caller = found;
+    guard().check(this, found);
+  }
+
+  private Charge charge() {
     Placement placement = required().placement();
     return placement == Placement.AGENT || route.has(Route.Trait.FOR_OPERATORS)
-        ? made
-        : made.limitedAs(name, isWrite() && placement != Placement.HEALTHY_SERVER);
+        ? Charge.exempt()
+        : Charge.limited(route.path(), isWrite() && placement != Placement.HEALTHY_SERVER);
   }
 
   @Override
@@ -371,12 +385,12 @@ public final class ApiRequest implements Admission {
 
   /// The caller as of the last authentication.
   public Caller caller() {
-    return Objects.requireNonNull(envelope().caller(), "the request is not authenticated yet");
+    return Objects.requireNonNull(caller, "the request is not authenticated yet");
   }
 
   /// Whether [#caller] has the permissions of a token, which may change.
   public boolean isAuthenticated() {
-    return usesToken && envelope().caller() != null;
+    return usesToken && caller != null;
   }
 
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
@@ -386,13 +400,15 @@ public final class ApiRequest implements Admission {
 
   /// Runs an action, and passes its result to `then` on the event loop.
   public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
+    isReplayed = false;
     follow(
         api.gateway().run(admitted(), action, QueryOptions.DEFAULT),
-        result -> {
+        answered -> {
+          isReplayed = isInquiry; // the gateway runs no action for an inquiry
           if (!action.isQuery()) {
             markChanged();
           }
-          then.accept(result);
+          then.accept(answered.value());
         });
   }
 
@@ -618,14 +634,21 @@ public final class ApiRequest implements Admission {
 
   /// The caller whose share the response uses.
   public CallerId callerId() {
-    return envelope == null ? RequestOrigin.addressOf(this) : envelope.callerId();
+    return caller == null ? RequestOrigin.addressOf(this) : caller.id();
   }
 
+  /// Sends a response. That of an inquiry must follow from the outcome of its write, because any
+  /// other would suggest that nothing was changed.
   public void send(Response reply) {
+    if (isInquiry && !isReplayed) {
+      reply.release();
+      fail(new NoOutcomeException(false));
+      return;
+    }
     if (!ignoredParameters.isEmpty()) {
       reply.header(Headers.IGNORED_PARAMETERS, String.join(", ", ignoredParameters));
     }
-    exchange().send(reply.reportsWrite(isWrite()));
+    exchange().send((isReplayed ? reply.asReplay() : reply).reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(api.clock().nanos() - startNanos, reply.status());
     }
@@ -670,17 +693,21 @@ public final class ApiRequest implements Admission {
     send(reply(200));
   }
 
-  /// Sends an error response. If there is no leader, a request of another agent is returned to it.
-  /// A retryable write may continue instead.
+  /// Ends this pass through the gateway. The [RetryLoop] decides whether the request goes to
+  /// another agent, is repeated, or gets an error response.
   @Override
   public void fail(Throwable problem) {
-    RetryableWrite own = write;
-    if (own != null) {
-      own.recover(problem, callerId(), this::serveAgain, this::sendError);
-    } else if (!exchange().returnAttempt(problem)
-        && (!LogErrors.isNoLeader(problem) || !exchange().returnForRetry())) {
+    isReplayed |= AsyncErrors.cause(problem) instanceof ReplayedException;
+    if (isReplayed) {
       sendError(problem);
+      return;
     }
+    isInquiry = false;
+    if (retries == null) {
+      WriteAttempt attempt = envelope == null ? exchange().attempt() : envelope.attempt();
+      retries = api.forwarder().retriesOf(this, attempt);
+    }
+    retries.accept(problem);
   }
 
   /// Sends an error response, without a retry.
@@ -719,6 +746,10 @@ public final class ApiRequest implements Admission {
   }
 
   private <T extends @Nullable Object> void finish(CompletableFuture<T> future, Consumer<T> then) {
+    if (future.state() == Future.State.FAILED) {
+      fail(future.exceptionNow());
+      return;
+    }
     try {
       then.accept(future.join());
     } catch (RuntimeException e) {

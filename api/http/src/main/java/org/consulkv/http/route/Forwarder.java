@@ -1,14 +1,22 @@
 package org.consulkv.http.route;
 
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.routing.router.RetryableWrite;
-import org.consulkv.server.engine.gateway.Forward;
+import java.util.function.Consumer;
+import org.consulkv.routing.router.RetryLoop;
+import org.consulkv.routing.router.RetryableWrites;
+import org.consulkv.server.engine.log.WriteAttempt;
+import org.jspecify.annotations.Nullable;
 
-/// Supplies the gateway with the way to send a request to another agent.
-
+/// Connects the requests of the API with the agent's [RetryLoop].
 public interface Forwarder {
-  Forward of(ApiRequest request);
+  /// Whether this agent knows a server of a datacenter.
+  boolean knows(String datacenter);
 
-  /// Starts the retryable write of a request from this agent's own client.
-  CompletableFuture<RetryableWrite> beginWrite(ApiRequest request);
+  /// As [RetryableWrites#begin].
+  CompletableFuture<@Nullable WriteAttempt> beginWrite();
+
+  /// Returns what receives the failures of a request from now on.
+  ///
+  /// @param attempt that of its first pass through the gateway
+  Consumer<Throwable> retriesOf(ApiRequest request, @Nullable WriteAttempt attempt);
 }

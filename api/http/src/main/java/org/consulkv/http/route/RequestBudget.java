@@ -94,7 +94,7 @@ public final class RequestBudget {
   private static boolean leavesDatacenter(ApiRequest request) {
     Api api = request.api();
     return request.placement() != Placement.AGENT
-        && api.gateway().leavesDatacenter(request.datacenter(), api.forwarder().of(request));
+        && api.gateway().leavesDatacenter(request.datacenter(), api.forwarder()::knows);
   }
 
   /// Completes with the caller's identity before its request is forwarded, and never fails. A token

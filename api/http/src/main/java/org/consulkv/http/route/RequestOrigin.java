@@ -3,7 +3,7 @@ package org.consulkv.http.route;
 import java.util.Optional;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.routing.router.SeenStates.SeenState;
+import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.routing.tls.NodeClaims;
 import org.consulkv.server.engine.gateway.Envelope;
 
@@ -24,7 +24,7 @@ public record RequestOrigin(
     boolean onlyLeader,
     int hops,
     String datacenter,
-    Optional<SeenState> seen) {
+    Optional<ReplyHeader> seen) {
   /// From a client agent to a server, to another datacenter and its leader, to the primary
   /// datacenter and its leader, and one more.
   private static final int MAX_HOPS = 6;
@@ -48,7 +48,7 @@ public record RequestOrigin(
   /// The origin of a request that this agent forwards.
   ///
   /// @param own the latest state that this agent has seen
-  public static RequestOrigin of(ApiRequest request, boolean onlyLeader, SeenState own) {
+  public static RequestOrigin of(ApiRequest request, boolean onlyLeader, ReplyHeader own) {
     Optional<RequestOrigin> earlier = request.origin();
     long index = earlier.map(from -> from.seenIndex(own.datacenter())).orElse(0L);
     return new RequestOrigin(
@@ -59,21 +59,19 @@ public record RequestOrigin(
         earlier.map(RequestOrigin::hops).orElse(0) + 1,
         request.agentDatacenter(),
         Optional.of(
-            new SeenState(own.datacenter(), own.cluster(), Math.max(index, own.index()), false)));
+            ReplyHeader.of(own.datacenter(), own.cluster(), Math.max(index, own.index()), false)));
   }
 
   private long seenIndex(String of) {
-    return seen.filter(state -> state.datacenter().equals(of)).map(SeenState::index).orElse(0L);
+    return seen.filter(state -> state.datacenter().equals(of)).map(ReplyHeader::index).orElse(0L);
   }
 
   /// Describes the sender to the gateway.
   ///
   /// @param local the datacenter of this server
-  void describeTo(Envelope envelope, String local) {
-    envelope.sentByAgent(seenIndex(local));
-    if (seen.isPresent()) {
-      envelope.endingStaleWaits();
-    }
+  Envelope.Sender sender(String local) {
+    Envelope.Sender agent = Envelope.Sender.agent(seenIndex(local));
+    return seen.isPresent() ? agent : agent.endingStaleWaits(_ -> false);
   }
 
   /// Replaces the node and datacenter that a caller claims by those that it may act for. Every

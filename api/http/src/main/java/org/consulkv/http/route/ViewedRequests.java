@@ -3,7 +3,8 @@ package org.consulkv.http.route;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.gateway.Forward;
+import org.consulkv.server.engine.gateway.Destination;
+import org.consulkv.server.engine.gateway.Redirect;
 
 /// Selects the requests that this agent may be able to answer from its cache. It parses those, and
 /// does not forward them at once. Servers check their tokens, when they send the view or get the
@@ -43,7 +44,7 @@ public final class ViewedRequests {
         && request.query().has("cached")
         && request.methodName().equals("GET")
         && request.origin().isEmpty()
-        && request.api().forwarder().of(request).knows(request.datacenter())
+        && request.api().forwarder().knows(request.datacenter())
         && request.api().access().isValid(request.effectiveToken());
   }
 
@@ -60,12 +61,10 @@ public final class ViewedRequests {
   /// Lets a server answer a request that the cache cannot.
   public static void forward(ApiRequest request) {
     request.exchange().trace().enter(Phase.FORWARDING);
-    Forward forward = request.api().forwarder().of(request);
-    if (request.api().isServer()) {
-      forward.toDatacenter(request.datacenter());
-    } else {
-      forward.toServer();
-    }
+    request.fail(
+        request.api().isServer()
+            ? Redirect.to(new Destination.Datacenter(request.datacenter()))
+            : Redirect.TO_SERVER);
   }
 
   /// Calls the endpoint. A server reports what is wrong with a request that this agent parses,

@@ -98,8 +98,8 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
     request.follow(
         request.api().gateway().run(admitted, new KvChanges(prefix, after, isFirst), options),
         result -> {
-          caller = result.caller();
-          ChangeSet found = result.set();
+          caller = result.value().caller();
+          ChangeSet found = result.value().set();
           ChangeId end = found.end();
           if (found.changes().filter(List::isEmpty).isEmpty()) {
             respond(found, stateMark);

@@ -6,18 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.TestNetwork;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RequestGate;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.SeenStates;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,8 +81,7 @@ class ForwardedExchangeTest {
     return new ForwardedExchange(
         new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin),
         loop,
-        new ReadYourWrites(Optional.empty(), new VirtualTime()),
-        new SeenStates("dc1", Optional.empty()),
+        TestNetwork.positionsOfAClientAgent(),
         RequestGate.opened(),
         MemoryBudget.INPUT);
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.TestNetwork;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
@@ -20,8 +21,6 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.routing.router.ReadYourWrites;
-import org.consulkv.routing.router.SeenStates;
 import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,8 +40,7 @@ class ForwardedRequestHandlerTest {
             (_, target, _, _) -> Optional.of(handler(target)),
             1 << 10,
             channel::eventLoop,
-            new ReadYourWrites(Optional.empty(), new VirtualTime()),
-            new SeenStates("dc1", Optional.empty()),
+            TestNetwork.positionsOfAClientAgent(),
             ProcessResources.system(),
             new VirtualTime(),
             new AccessLog(RequestLog.NO_WARNINGS))

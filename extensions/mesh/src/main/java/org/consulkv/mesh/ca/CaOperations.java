@@ -35,10 +35,9 @@ public final class CaOperations {
     return gateway
         .run(request, new Stored(), QueryOptions.STALE)
         .thenCompose(stored ->
-            stored
-                .value()
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> gateway.run(request, new GetOrCreate(), QueryOptions.DEFAULT)));
+            stored.value().value().isPresent()
+                ? CompletableFuture.completedFuture(null)
+                : gateway.run(request, new GetOrCreate(), QueryOptions.DEFAULT));
   }
 
   /// The public part of the authority; empty if there is none yet.

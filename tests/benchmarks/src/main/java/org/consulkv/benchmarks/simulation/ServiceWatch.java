@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.router.CallWorkers;
-import org.consulkv.routing.router.RoutedCall;
+import org.consulkv.routing.router.DirectCall;
 import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -17,6 +17,7 @@ import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.WanAddresses;
+import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -66,8 +67,7 @@ final class ServiceWatch {
   void query() {
     Bytes request = Bytes.owning(ByteBuffer.allocate(8).putLong(failed ? 0 : index).array());
     var _ =
-        router
-            .toServer(new RoutedCall(METHOD, request, true, MAX_WAIT, router.nanos()))
+        DirectCall.send(router, Destination.ANY_SERVER, true, METHOD, request, MAX_WAIT)
             .whenComplete((response, _) -> {
               failed = response == null;
               if (response != null) {

@@ -88,7 +88,8 @@ public final class TxnRoutes {
         isLong -> {
           if (isLong) {
             Response.requireRoom(request.callerId());
-            if (request.exchange().returnForStreaming()) {
+            if (request.exchange().needsShortResponse()) {
+              request.exchange().returnForStreaming();
               return;
             }
           }

@@ -21,7 +21,7 @@ import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.gateway.AttemptReceipt;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 
 /// Records a request in the audit log. Every response passes through its exchange, so no endpoint
@@ -171,35 +171,35 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
-  public boolean returnForRetry() {
-    return completeIf(delegate.returnForRetry());
+  public Duration timeLeft() {
+    return delegate.timeLeft();
   }
 
   @Override
-  public boolean returnToSender() {
-    return completeIf(delegate.returnToSender());
+  public @Nullable WriteAttempt attempt() {
+    return delegate.attempt();
   }
 
   @Override
-  public boolean returnForStreaming() {
-    return completeIf(delegate.returnForStreaming());
+  public boolean isForwarded() {
+    return delegate.isForwarded();
   }
 
   @Override
-  public @Nullable AttemptReceipt receipt() {
-    return delegate.receipt();
+  public void returnToSender(Throwable failure) {
+    complete(0, "retried");
+    delegate.returnToSender(failure);
   }
 
   @Override
-  public boolean returnAttempt(Throwable failure) {
-    return completeIf(delegate.returnAttempt(failure));
+  public boolean needsShortResponse() {
+    return delegate.needsShortResponse();
   }
 
-  private boolean completeIf(boolean returned) {
-    if (returned) {
-      complete(0, "retried");
-    }
-    return returned;
+  @Override
+  public void returnForStreaming() {
+    complete(0, "retried");
+    delegate.returnForStreaming();
   }
 
   @Override

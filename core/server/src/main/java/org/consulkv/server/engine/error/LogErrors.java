@@ -1,5 +1,7 @@
 package org.consulkv.server.engine.error;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 
@@ -18,6 +20,14 @@ public final class LogErrors {
       default ->
           new ApiException(ErrorKind.INTERNAL, "internal error: " + cause.getMessage(), cause);
     };
+  }
+
+  /// Returns a future with the same result, whose failure is an [ApiException].
+  public static <T> CompletableFuture<T> translated(CompletableFuture<T> future) {
+    return future.state() == Future.State.SUCCESS
+        ? future
+        : future.exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(translate(failure)));
   }
 
   /// Whether a future has failed without effect, because there is no leader.

@@ -8,7 +8,10 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.load.CallerLoad;
+import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplayedException;
+import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: as its [Envelope]; the outcome arrives on any thread.
 final class ActionRequest<R extends @Nullable Object> extends Request {
-  final CompletableFuture<R> result = new CompletableFuture<>();
+  final CompletableFuture<Answered<R>> result = new CompletableFuture<>();
   private final Action<R> action;
 
   ActionRequest(Gateway gateway, Envelope envelope, Action<R> action, QueryOptions options) {
@@ -45,31 +48,36 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
         leavesExecutor && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
                 .thenComposeAsync(
-                    it -> envelope.trace.call(() -> action.run(it)), context.mayBlock())
-            : envelope.trace.call(() -> runNow(context, history));
-    AsyncErrors.whenDone(outcome, (value, failure) -> finish(value, failure, history, startNanos));
+                    it -> envelope.trace().call(() -> action.run(it)), context.mayBlock())
+            : envelope.trace().call(() -> runNow(context, history));
+    AsyncErrors.whenDone(
+        outcome,
+        (value, failure) -> {
+          counters().addBusySince(startNanos);
+          envelope.trace().enter(Phase.EXECUTION);
+          if (failure == null) {
+            Freshness freshness = Objects.requireNonNullElse(history.barrier(), Freshness.CURRENT);
+            result.complete(new Answered<>(value, freshness));
+          } else {
+            failed(pass(history, context.caller().id()), AsyncErrors.cause(failure));
+          }
+        });
   }
 
-  /// Completes with the result that the recorded outcome has had.
+  /// Completes with the result that an earlier attempt has had, or fails with its error as a
+  /// [ReplayedException].
   ///
   /// @throws ApiException if there is none for this action and caller
-  void replay(AttemptReceipt receipt, Context context) {
-    Outcome outcome;
-    try {
-      outcome =
-          gateway
-              .engine()
-              .attempts()
-              .outcome(Objects.requireNonNull(receipt.found), context.caller().accessor());
-    } catch (ApiException unknown) {
-      receipt.isWithheld = true;
-      throw unknown;
-    }
+  void replay(WriteAttempt attempt, Context context) {
+    Outcome outcome = gateway.engine().attempts().outcome(attempt, context.caller().accessor());
     if (!(action instanceof RetryableAction<R> retryable)) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "the inquiry is about another request");
     }
-    receipt.isReplayed = true;
-    var _ = result.completeAsync(() -> retryable.resultOf(outcome, context), Runnable::run);
+    try {
+      result.complete(new Answered<>(retryable.resultOf(outcome, context), Freshness.CURRENT));
+    } catch (ApiException error) {
+      result.completeExceptionally(new ReplayedException(error));
+    }
   }
 
   private CompletableFuture<R> runNow(Context context, History history) {
@@ -83,24 +91,17 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     }
   }
 
-  /// An action that has started may have had effects, so only two failures allow another attempt.
-  private void finish(R value, @Nullable Throwable failure, History history, long startNanos) {
-    counters().addBusySince(startNanos);
-    envelope.trace.enter(Phase.EXECUTION);
-    if (failure == null) {
-      result.complete(value);
-    } else if (action.isQuery() && ReservationWait.causeOf(failure) != null) {
-      attempt(history).rerouteLater(failure);
-    } else if (envelope.forward != null && LogErrors.isNoLeader(failure)) {
-      // Without the barrier, because the next leader may have a newer state.
-      attempt(history.withBarrier(null)).rerouteLater(failure);
-    } else {
-      Throwable cause = AsyncErrors.cause(failure);
-      if (CallerLoad.isRefusal(cause)) {
-        counters().countRefusal();
-      }
-      fail(cause);
+  /// An action that has started may have had effects, so only two failures allow another try.
+  private void failed(Pass pass, Throwable cause) {
+    if ((action.isQuery() && ReservationWait.causeOf(cause) != null)
+        || (envelope.isForwardable() && LogErrors.isNoLeader(cause))) {
+      pass.failLater(cause);
+      return;
     }
+    if (CallerLoad.isRefusal(cause)) {
+      counters().countRefusal();
+    }
+    fail(cause);
   }
 
   @Override

@@ -21,7 +21,7 @@ public interface Admission {
   /// permissions before it has an effect.
   void admitted(Admitted admitted);
 
-  /// Receives the refusal of a stage, or the exception of [#admitted].
+  /// Receives a [Redirect], the refusal of a stage, or the exception of [#admitted].
   void fail(Throwable failure);
 
   static Admission of(Placement placement, Consumer<Admitted> then, Consumer<Throwable> refused) {

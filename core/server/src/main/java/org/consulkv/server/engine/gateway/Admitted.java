@@ -31,12 +31,12 @@ public final class Admitted {
 
   /// The same request for the datacenter that its body names.
   public Admitted addressedTo(String datacenter) {
-    return new Admitted(envelope.further().addressedTo(datacenter), caller, history);
+    return new Admitted(envelope.with(envelope.target().in(datacenter)), caller, history);
   }
 
   /// The same request after a part of its response came from this server, so that its reads must
   /// not be sent to the leader.
   public Admitted stayingHere() {
-    return new Admitted(envelope, caller, history.with(History.Event.READ_HERE));
+    return new Admitted(envelope.with(envelope.target().readingHere()), caller, history);
   }
 }

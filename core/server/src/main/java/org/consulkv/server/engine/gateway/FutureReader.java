@@ -9,11 +9,11 @@ import org.consulkv.state.Indexed;
 ///
 /// Threading: thread-safe.
 final class FutureReader<R> implements Reader<R> {
-  final CompletableFuture<Indexed<R>> future = new CompletableFuture<>();
+  final CompletableFuture<Answered<Indexed<R>>> future = new CompletableFuture<>();
 
   @Override
   public void answer(Indexed<R> result, Freshness freshness) {
-    future.complete(result);
+    future.complete(new Answered<>(result, freshness));
   }
 
   @Override

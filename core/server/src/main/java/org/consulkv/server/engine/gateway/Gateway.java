@@ -5,10 +5,12 @@ import static org.consulkv.server.engine.gateway.History.Event.TOKEN_REFRESHED;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.gateway.Routing.Destination;
 import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -39,34 +41,33 @@ import org.jspecify.annotations.Nullable;
 /// The first step does not need the body, so a request that another agent answers is forwarded
 /// unparsed. A front end parses the request between the two steps, and may run several operations
 /// for it. One that has its operation already calls `execute` or `read`, which take both steps. A
-/// client agent runs no operations: it forwards them.
+/// client agent runs no operations.
 ///
-/// **Attempts.** One pass through the stages is an attempt. It ends in one of four ways: the
-/// operation runs, the request is forwarded, it waits, or a stage throws. [Attempt] handles the
-/// last three. No stage blocks: one that needs a token from another server, a leader or the read
-/// barrier ends the attempt, and the request starts again at [#start] when the wait is over. The
-/// next attempt knows its predecessors only from an immutable [History].
+/// **Every step ends** with a result or a failure. If another agent must answer, the failure is a
+/// [Redirect], and the front end's retry loop takes over.
+///
+/// **Passes.** No stage blocks. One that needs a token from another server or the read barrier ends
+/// the [Pass], and the request starts again at [#start] when the wait is over. The next pass knows
+/// its predecessors only from an immutable [History].
 ///
 /// **Invariants.**
 ///
-/// - An operation runs only in an attempt that has itself routed and authorized it.
+/// - An operation runs only in a pass that has itself routed and authorized it.
 /// - A query runs only after its request has passed the [ReadBarrier].
-/// - A request is charged to the limits once, however many attempts it takes.
-/// - A request with an [AttemptReceipt] changes the state only through a command with its tag, and
-///   an inquiry changes nothing.
+/// - A request is charged to the limits once, however many passes it takes; see [Charge].
+/// - A request with a [WriteAttempt] changes the state only through a command with its tag, and an
+///   inquiry changes nothing.
 ///
 /// **Why they hold.** Only [#runOperation] starts an operation, and it needs an authenticated
-/// caller. That comes from the same attempt, or from an [Admitted], which only the gateway creates
-/// and whose token it checks again. Because a wait restarts the request, no stage continues with a
+/// caller. That comes from the same pass, or from an [Admitted], which only the gateway creates and
+/// whose token it checks again. Because a wait restarts the request, no stage continues with a
 /// token, a permission or a leader from before the wait, and none needs code for resuming. In
-/// return, the stages between [#start] and the operation must be safe to repeat. The audit event
-/// and the server's limit precede [#start]. The token's limit follows it, so the [Envelope] records
-/// that it was charged.
+/// return, the stages between [#start] and the operation must be safe to repeat.
 ///
 /// A blocking query waits after all stages. [ReadRequest] therefore checks the caller's permissions
-/// again before it delivers the result, and starts another attempt if they have changed.
+/// again before it delivers the result, and starts another pass if they have changed.
 ///
-/// Threading: thread-safe. No method blocks. The attempts of one request never overlap.
+/// Threading: thread-safe. No method blocks. The passes of one request never overlap.
 public final class Gateway {
   final TokenSource tokens;
   final Routing routing;
@@ -101,39 +102,44 @@ public final class Gateway {
     return new Gateway(otherTokens, routing, meter, engine);
   }
 
-  /// The first step. Calls the admission if this agent answers the request, and neither of its
-  /// callbacks if the request is forwarded.
+  /// The first step. Calls exactly one of the admission's callbacks.
   public void admit(Envelope envelope, Admission admission) {
-    CompletableFuture<Void> audited = envelope.audit.start();
+    CallerId address = envelope.credentials().address();
+    CompletableFuture<Void> audited = envelope.audit().start();
     if (audited.state() != Future.State.SUCCESS) {
-      new Attempt(this, envelope, admission, History.NONE)
+      new Pass(this, envelope, admission, History.NONE, address)
           .after(audited, Phase.QUEUE, () -> admit(envelope, admission));
       return;
     }
     try {
       if (meter != null) {
-        meter.limit(envelope, engine().reads());
-        findAttempt(envelope.receipt);
+        envelope.records().charge().limit(meter, engine().reads().leads(), address);
+        requireApplied(envelope);
       }
     } catch (RuntimeException refused) {
-      new Attempt(this, envelope, admission, History.NONE).rerouteOrFail(refused);
+      new Pass(this, envelope, admission, History.NONE, address).waitOrFail(refused);
       return;
     }
     start(envelope, admission, History.NONE);
   }
 
-  /// Looks up the attempt of an inquiry. That precedes the authentication, because a write that is
-  /// lost must be repeated even if it will be denied. Only its agent knows its random ID.
-  private void findAttempt(@Nullable AttemptReceipt receipt) {
-    if (receipt != null && receipt.attempt().isInquiry() && receipt.found == null) {
-      receipt.isFinal = engine().attempts().leadsInTermOf(receipt.attempt());
-      receipt.found = engine().attempts().find(receipt.attempt());
+  /// Ends an inquiry unless its attempt was applied. That precedes the authentication, because a
+  /// write that is lost must be repeated even if it will be denied. Only its agent knows its ID.
+  private void requireApplied(Envelope envelope) {
+    WriteAttempt attempt = envelope.attempt();
+    if (attempt != null && attempt.isInquiry()) {
+      var _ = engine().attempts().find(attempt, envelope.sender().isAgent());
     }
   }
 
   /// The position for an attempt of a retryable write that starts now.
   public TermPosition position() {
     return engine().attempts().position();
+  }
+
+  /// The term of [#position].
+  public long term() {
+    return engine().attempts().term();
   }
 
   /// The first step for a call that stays on this agent.
@@ -151,15 +157,15 @@ public final class Gateway {
   /// Routes and authenticates a request again after work of its front end, such as the decoding of
   /// a large body. If the work fails, so does the request.
   public void admitAfter(CompletableFuture<?> work, Admitted before, Admission admission) {
-    new Attempt(this, before.envelope(), admission, before.history).repeatAfter(work);
+    new Pass(this, before.envelope(), admission, before.history, before.caller().id())
+        .repeatAfter(work);
   }
 
   /// The second step for an action.
   ///
   /// @param options apply if the action [is a query][Operation#isQuery]
-  /// @return may complete on a thread of the log, which must not be blocked. It never completes if
-  ///   another agent answers the request
-  public <R extends @Nullable Object> CompletableFuture<R> run(
+  /// @return may complete on a thread of the log, which must not be blocked
+  public <R extends @Nullable Object> CompletableFuture<Answered<R>> run(
       Admitted admitted, Action<R> action, QueryOptions options) {
     var request = new ActionRequest<>(this, admitted.envelope(), action, options);
     run(admitted, request);
@@ -178,9 +184,7 @@ public final class Gateway {
   }
 
   /// The second step for a read whose result is not encoded.
-  ///
-  /// @return never completes if another agent answers the request
-  public <T> CompletableFuture<Indexed<T>> run(
+  public <T> CompletableFuture<Answered<Indexed<T>>> run(
       Admitted admitted, Read<T> read, QueryOptions options) {
     var reader = new FutureReader<T>();
     run(admitted, read, options, ResultEncoder.none(), reader);
@@ -198,7 +202,7 @@ public final class Gateway {
       Envelope envelope, Action<R> action, QueryOptions options) {
     var request = new ActionRequest<>(this, envelope, action, options);
     admit(envelope, request);
-    return request.result;
+    return request.result.thenApply(Answered::value);
   }
 
   /// Both steps; see [#run(Admitted, Read, QueryOptions, ResultEncoder, Reader)].
@@ -213,8 +217,8 @@ public final class Gateway {
 
   /// Both steps for a read whose result is not encoded.
   ///
-  /// @return never completes if another agent answers the request. Cancelling it ends the wait of a
-  ///   blocking query; cancelling a future that depends on it does not
+  /// @return cancelling it ends the wait of a blocking query; cancelling a future that depends on
+  ///   it does not
   public <T> CompletableFuture<Indexed<T>> read(
       Envelope envelope, Read<T> read, QueryOptions options) {
     var reader = new FutureReader<T>();
@@ -224,7 +228,7 @@ public final class Gateway {
       // Otherwise a caller could queue any amount of work by cancelling reads at the barrier.
       var _ = reader.future.whenComplete((_, _) -> request.cancelled = true);
     }
-    return reader.future;
+    return AsyncErrors.cancelling(reader.future, reader.future.thenApply(Answered::value));
   }
 
   /// Returns the caller of a stale query that this server can answer at once: the state is usable
@@ -250,37 +254,49 @@ public final class Gateway {
 
   /// Whether a request that names this datacenter is forwarded to another datacenter, which has
   /// tokens of its own.
-  public boolean leavesDatacenter(String named, Forward forward) {
-    return routing.leavesDatacenter(named, forward);
+  public boolean leavesDatacenter(String named, Predicate<String> isKnown) {
+    return routing.leavesDatacenter(named, isKnown);
   }
 
-  /// Begins an attempt, with the stages of the first step that are repeated: route and
-  /// authenticate.
+  /// Begins a pass, with the stages of the first step that are repeated: route and authenticate.
   ///
   /// This agent may not know a new token yet. A client's request is tried at once, and
-  /// [Attempt#recover] refreshes its token after a denial. The call of an agent, which has no
-  /// [Forward], gets no such refresh, so its token is loaded first.
+  /// [Pass#recover] refreshes its token after a denial. The call of an agent, which cannot be
+  /// forwarded, gets no such refresh, so its token is loaded first.
   void start(Envelope envelope, Admission admission, History history) {
     if (admission instanceof Request request && request.cancelled) {
       return;
     }
+    Envelope.Credentials credentials = envelope.credentials();
+    CallerId id = credentials.address();
     try {
-      Destination destination = routing.choose(envelope, admission.placement(), history);
-      if (destination != Destination.HERE) {
-        new Attempt(this, envelope, admission, history).sendTo(destination);
+      Redirect redirect = routing.choose(envelope, admission.placement(), history);
+      if (redirect != null) {
+        redirect(envelope, admission, redirect);
         return;
       }
-      if (envelope.known == null && envelope.forward == null && !history.has(TOKEN_REFRESHED)) {
-        CompletableFuture<Void> loaded = tokens.load(envelope.secret);
+      if (credentials.known() == null
+          && !envelope.isForwardable()
+          && !history.has(TOKEN_REFRESHED)) {
+        CompletableFuture<Void> loaded = tokens.load(credentials.secret());
         if (loaded.state() != Future.State.SUCCESS) {
-          new Attempt(this, envelope, admission, history.with(TOKEN_REFRESHED)).repeatAfter(loaded);
+          new Pass(this, envelope, admission, history.with(TOKEN_REFRESHED), id)
+              .repeatAfter(loaded);
           return;
         }
       }
-      admission.admitted(new Admitted(envelope, envelope.authenticate(tokens), history));
+      Caller caller = credentials.authenticate(tokens, envelope.audit());
+      id = caller.id();
+      credentials.guard().accept(caller);
+      admission.admitted(new Admitted(envelope, caller, history));
     } catch (RuntimeException failure) {
-      new Attempt(this, envelope, admission, history).recover(failure);
+      new Pass(this, envelope, admission, history, id).recover(failure);
     }
+  }
+
+  static void redirect(Envelope envelope, Admission admission, Redirect redirect) {
+    envelope.trace().enter(Phase.FORWARDING);
+    admission.fail(redirect);
   }
 
   /// Runs the second step, or restarts the request if its token has changed. The front end may have
@@ -289,7 +305,7 @@ public final class Gateway {
     if (admitted.caller().isCurrent()) {
       runOperation(request, admitted.caller(), admitted.history.inherited());
     } else {
-      request.attempt(admitted.history.inherited()).repeat();
+      start(request.envelope, request, admitted.history.inherited());
     }
   }
 
@@ -308,52 +324,55 @@ public final class Gateway {
     Operation operation = request.operation();
     History history = before;
     try {
-      Destination destination = routing.choose(envelope, operation.placement(), history);
-      if (destination != Destination.HERE) {
-        request.attempt(history).sendTo(destination);
+      Redirect redirect = routing.choose(envelope, operation.placement(), history);
+      if (redirect != null) {
+        redirect(envelope, request, redirect);
         return;
       }
       routing.requireLocal(envelope);
 
-      envelope.audit.concerns(operation::resources);
+      envelope.audit().concerns(operation::resources);
       operation.validate();
-      Context context = engine().context(caller, envelope.secret, operation);
-      if (envelope.receipt != null) {
-        if (envelope.isReplay() && request instanceof ActionRequest<?> write) {
-          write.replay(envelope.receipt, context);
+      Context context = engine().context(caller, envelope.credentials().secret(), operation);
+      WriteAttempt attempt = envelope.attempt();
+      if (attempt != null) {
+        if (attempt.isInquiry() && request instanceof ActionRequest<?> write) {
+          write.replay(attempt, context);
           return;
         }
-        context = within(envelope.receipt.attempt(), operation, context);
+        context = within(attempt, operation, context);
       }
-      Objects.requireNonNull(meter).admit(envelope, operation, context);
+      envelope.records().charge().admit(Objects.requireNonNull(meter), operation, context);
 
       if (history.barrier() == null
           && operation instanceof Action<?> action
           && (action.needsCurrentState(context) || precedesVersion(action, context))) {
-        request.attempt(history).repeatAfterBarrier(barrier(envelope, QueryOptions.DEFAULT));
+        request
+            .pass(history, caller.id())
+            .repeatAfterBarrier(barrier(envelope, caller.id(), QueryOptions.DEFAULT));
         return;
       }
       if (routing.needsPrimary(request, context, history)) {
-        request.attempt(history).sendTo(Destination.PRIMARY);
+        redirect(envelope, request, Redirect.to(new Destination.Datacenter(routing.primary())));
         return;
       }
       caller.require(operation.permission(context));
 
       if (history.barrier() == null && operation.isQuery()) {
-        CompletableFuture<Freshness> barrier = barrier(envelope, request.barrierOptions());
+        CompletableFuture<Freshness> barrier =
+            barrier(envelope, caller.id(), request.barrierOptions());
         if (barrier.state() != Future.State.SUCCESS || operation instanceof Action<?>) {
-          request.attempt(history).repeatAfterBarrier(barrier);
+          request.pass(history, caller.id()).repeatAfterBarrier(barrier);
           return;
         }
         history = history.withBarrier(barrier.resultNow());
       }
       Invariant.check(history.barrier() != null || !operation.isQuery(), "skipped the barrier");
       routing.requireReplicated(operation, context);
-      envelope.freshness = Objects.requireNonNullElse(history.barrier(), envelope.freshness);
-      envelope.trace.enter(Phase.EXECUTION);
+      envelope.trace().enter(Phase.EXECUTION);
       request.execute(context, history);
     } catch (RuntimeException failure) {
-      request.attempt(history).recover(failure);
+      request.pass(history, caller.id()).recover(failure);
     }
   }
 
@@ -369,10 +388,11 @@ public final class Gateway {
     return engine().within(attempt, context);
   }
 
-  CompletableFuture<Freshness> barrier(Envelope envelope, QueryOptions options) {
+  CompletableFuture<Freshness> barrier(Envelope envelope, CallerId caller, QueryOptions options) {
     ReadBarrier reads = engine().reads();
-    long seenIndex = envelope.seenIndex < 0 ? reads.relayedIndex() : envelope.seenIndex;
-    return reads.barrier(options, envelope.callerId(), seenIndex, !envelope.isFromAgent);
+    Envelope.Sender sender = envelope.sender();
+    long seenIndex = sender.seenIndex() < 0 ? reads.relayedIndex() : sender.seenIndex();
+    return reads.barrier(options, caller, seenIndex, !sender.isAgent());
   }
 
   Engine engine() {

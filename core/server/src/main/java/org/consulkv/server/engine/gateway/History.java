@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.consulkv.server.engine.log.Freshness;
 import org.jspecify.annotations.Nullable;
 
-/// The earlier attempts of a request, as far as its next attempt must know them. The first attempt
-/// has [#NONE]; whatever starts a request again passes a new value. The remedies that are recorded
-/// here are tried once each. [Attempt] describes the wait that is not.
+/// The earlier passes of a request, as far as its next pass must know them. The first pass has
+/// [#NONE]; whatever starts a request again passes a new value. The remedies that are recorded here
+/// are tried once each. [Pass] describes the wait that is not.
 ///
 /// @param barrier the result of the read barrier; null until the request has passed it
 record History(Set<Event> events, @Nullable Freshness barrier) {
@@ -28,13 +28,6 @@ record History(Set<Event> events, @Nullable Freshness barrier) {
 
     /// Other servers were asked about its token. A further denial is final.
     TOKEN_REFRESHED,
-
-    /// It was sent to the leader and came back. It is not sent there again until it has failed.
-    RETURNED,
-
-    /// A read of the request came back because the leader could not be reached, or was answered
-    /// here. Further reads run here too, even if this server is degraded.
-    READ_HERE,
 
     /// Its front end has been waiting for the answer of this server, and cannot forward it any
     /// more.
@@ -62,7 +55,6 @@ record History(Set<Event> events, @Nullable Freshness barrier) {
 
   /// The part that an operation inherits from the admission of its request.
   History inherited() {
-    History token = has(Event.TOKEN_REFRESHED) ? NONE.with(Event.TOKEN_REFRESHED) : NONE;
-    return has(Event.READ_HERE) ? token.with(Event.READ_HERE) : token;
+    return has(Event.TOKEN_REFRESHED) ? NONE.with(Event.TOKEN_REFRESHED) : NONE;
   }
 }

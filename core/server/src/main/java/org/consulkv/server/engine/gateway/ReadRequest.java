@@ -110,7 +110,7 @@ final class ReadRequest<T, R> extends Request {
 
   @Override
   public void fail(Throwable failure) {
-    reader.fail(Attempt.unwrap(failure));
+    reader.fail(Pass.unwrap(failure));
   }
 
   /// Waits for a result, which it passes on only if the caller's permissions are still the same.
@@ -152,11 +152,11 @@ final class ReadRequest<T, R> extends Request {
       this.blocks = blocks;
       startNanos = counters.nowNanos();
       maxLeaderless = request.options.toleratedSilence();
-      endsStaleWait = request.envelope.endsStaleWait;
+      endsStaleWait = request.envelope.sender().endsStaleWait();
       reader = request.reader;
       id = caller.id();
-      trace = request.envelope.trace;
-      executor = request.envelope.executor;
+      trace = request.envelope.trace();
+      executor = request.envelope.executor();
       this.freshness = freshness;
       boolean isAclDisabled =
           caller.accessor().isEmpty() && caller.authorizer().equals(Authorizer.UNRESTRICTED);
@@ -223,11 +223,11 @@ final class ReadRequest<T, R> extends Request {
     private void repeat() {
       if (end()) {
         query.cancel();
-        Objects.requireNonNull(request).attempt(history().with(ANSWERS_NOW)).repeat();
+        Objects.requireNonNull(request).pass(history().with(ANSWERS_NOW), id).repeat();
       }
     }
 
-    /// The history of an attempt after this wait. The token may be refreshed once more, because the
+    /// The history of a pass after this wait. The token may be refreshed once more, because the
     /// wait may have been long.
     private History history() {
       History parked = History.NONE.with(PARKED).withBarrier(freshness);
@@ -249,7 +249,7 @@ final class ReadRequest<T, R> extends Request {
         return;
       }
       if (request != null && ReservationWait.causeOf(failure) != null) {
-        request.attempt(history()).rerouteLater(failure);
+        request.pass(history(), id).failLater(failure);
         return;
       }
       if (CallerLoad.isRefusal(failure)) {

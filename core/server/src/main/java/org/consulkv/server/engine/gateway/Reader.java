@@ -5,13 +5,14 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.state.Indexed;
 
-/// Receives the result of a read. Exactly one of `answer` and `fail` is called, unless the request
-/// is forwarded or its wait cancelled. There may be very many, so each should use little memory.
+/// Receives the result of a read. Exactly one of `answer` and `fail` is called, unless its wait is
+/// cancelled. There may be very many, so each should use little memory.
 ///
 /// Threading: the thread that started the read, or later the executor of its [Envelope].
 public interface Reader<R> {
   void answer(Indexed<R> result, Freshness freshness);
 
+  /// @param failure may be a [Redirect] until [#waiting] has been called
   void fail(RuntimeException failure);
 
   /// Reports that the read waits for a change or for a thread. A later call replaces the handle.

@@ -1,6 +1,6 @@
 package org.consulkv.server.engine.gateway;
 
-import java.util.Objects;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
@@ -19,7 +19,7 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
   final Envelope envelope;
   final QueryOptions options;
 
-  /// Set when the front end no longer wants the result. Read before each attempt.
+  /// Set when the front end no longer wants the result. Read before each pass.
   volatile boolean cancelled;
 
   Request(Gateway gateway, Envelope envelope, QueryOptions options) {
@@ -56,8 +56,8 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
     gateway.runOperation(this, admitted.caller(), admitted.history);
   }
 
-  final Attempt attempt(History history) {
-    return new Attempt(gateway, envelope, this, history);
+  final Pass pass(History history, CallerId caller) {
+    return new Pass(gateway, envelope, this, history, caller);
   }
 
   /// Whether the state before a reservation is too old for this query. Another server may have
@@ -68,6 +68,6 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
 
   /// Those of the caller, once the request has been counted.
   final CallerLoad.Counters counters() {
-    return Objects.requireNonNull(envelope.counters);
+    return envelope.records().charge().counters();
   }
 }

@@ -1,14 +1,15 @@
 package org.consulkv.server.engine.gateway;
 
 import static org.consulkv.server.engine.gateway.History.Event.PARKED;
-import static org.consulkv.server.engine.gateway.History.Event.READ_HERE;
-import static org.consulkv.server.engine.gateway.History.Event.RETURNED;
 
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.Redirect.Motive;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.Context;
@@ -17,111 +18,104 @@ import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the agent that answers a request. It only decides: the [Gateway] sends the request.
+/// Chooses the agent that answers a request. It only decides: the front end sends the request.
 ///
 /// @param primary the primary datacenter; empty if it is this one
 /// @param replica null on a client agent
 record Routing(String datacenter, String primary, @Nullable ReplicaStatus replica) {
-  /// Each destination except `HERE` is a method of [Forward].
-  enum Destination {
-    HERE,
-
-    /// Any server, for a request on a client agent.
-    SERVER,
-
-    /// The datacenter that the request names.
-    DATACENTER,
-
-    PRIMARY,
-    LEADER,
-
-    /// The leader if it answers at the first attempt; otherwise this degraded server.
-    LEADER_IF_REACHABLE,
-
-    /// Any server that answers at the first attempt; otherwise this one, which is behind.
-    SERVER_IF_REACHABLE,
-    /// The leader, for a read that this server has failed to answer.
-    LEADER_FOR_READ,
-
-    /// The leader that there is after a pause.
-    NEXT_LEADER
-  }
-
-  /// Chooses where an attempt runs. A request for an unknown datacenter stays here if it could be
-  /// forwarded, so that a malformed request is reported first; see [#requireLocal].
+  /// Returns where a pass must run instead; null for here. A request for an unknown datacenter
+  /// stays here if it could be forwarded, so that a malformed request is reported first; see
+  /// [#requireLocal].
   ///
   /// @throws ApiException if it can neither run here nor be forwarded
-  Destination choose(Envelope envelope, Placement placement, History history) {
-    Forward forward = envelope.forward;
+  @Nullable Redirect choose(Envelope envelope, Placement placement, History history) {
     if (placement == Placement.AGENT
-        || envelope.isReplay()
+        || (envelope.isInquiry() && replica != null)
         || (placement == Placement.DATACENTER && isLocal(envelope))) {
-      return Destination.HERE;
+      return null;
     }
-    if (forward == null || history.has(PARKED)) {
+    Envelope.Target target = envelope.target();
+    if (target.forwardsTo() == null || history.has(PARKED)) {
       requireLocal(envelope);
-      if (forward == null
+      if (!envelope.isForwardable()
           && placement == Placement.HEALTHY_SERVER
           && replica != null
           && (replica.needsOtherServer() || wouldGoBack(envelope, replica))) {
         throw replica.refusal();
       }
-      return Destination.HERE;
+      return null;
     }
     if (replica == null) {
-      return Destination.SERVER;
+      return Redirect.TO_SERVER;
     }
     if (!isLocal(envelope)) {
-      return forward.knows(envelope.datacenter) ? Destination.DATACENTER : Destination.HERE;
+      return target.forwardsTo().test(target.datacenter())
+          ? Redirect.to(new Destination.Datacenter(target.datacenter()))
+          : null;
     }
-    if (placement == Placement.HEALTHY_SERVER && !history.has(READ_HERE)) {
+    if (placement == Placement.HEALTHY_SERVER && !target.readsHere()) {
       if (replica.prefersLeader()) {
-        return Destination.LEADER_IF_REACHABLE;
+        return toLeader(replica, Motive.PREFERRED, null);
       }
       if (wouldGoBack(envelope, replica)) {
-        return Destination.SERVER_IF_REACHABLE;
+        return new Redirect(Destination.ANY_SERVER, Motive.PREFERRED, null);
       }
     }
-    return placement == Placement.LEADER && !history.has(RETURNED) && !replica.leads()
-        ? Destination.LEADER
-        : Destination.HERE;
+    if (placement != Placement.LEADER || replica.leads()) {
+      return null;
+    }
+    return isIsolated(replica) ? toLeader(replica, Motive.REQUIRED, null) : Redirect.TO_LEADER;
   }
 
   /// Whether a client of this server would get an older answer than it may have got before.
   private static boolean wouldGoBack(Envelope envelope, ReplicaStatus replica) {
-    return envelope.seenIndex < 0 && replica.hasValidState() && replica.isStuckBehindItsAnswers();
+    return envelope.sender().seenIndex() < 0
+        && replica.hasValidState()
+        && replica.isStuckBehindItsAnswers();
   }
 
-  /// Chooses where a request goes that has failed without effect. Only the lack of a leader or of a
-  /// usable state is a reason to send it on; otherwise the result is `HERE`, and the failure
-  /// stands.
-  Destination afterFailure(Attempt failed, RuntimeException failure) {
+  /// Returns where a request goes that has failed without effect; null if the failure stands. Only
+  /// the lack of a leader or of a usable state is a reason to send it on. The agent of an inquiry
+  /// decides by itself whom to ask next.
+  @Nullable Redirect afterFailure(Pass failed, RuntimeException failure) {
     Admission request = failed.admission();
     boolean lacksLeader =
         failure instanceof ApiException error && error.kind() == ErrorKind.NO_LEADER;
-    if (!lacksLeader || !mayForward(failed.envelope(), failed.history()) || replica == null) {
-      return Destination.HERE;
+    if (!lacksLeader
+        || replica == null
+        || !mayForward(failed.envelope(), failed.history())
+        || failed.envelope().isInquiry()) {
+      return null;
     }
     if (request.placement() == Placement.LEADER) {
-      return Destination.NEXT_LEADER;
+      return toLeader(replica, Motive.FAILED, null);
     }
     // A query that needs no state may run anywhere, but still fails at the barrier.
     boolean isRead =
         request.placement() == Placement.HEALTHY_SERVER
             || (request instanceof Request query && query.operation().isQuery());
     boolean isUnusable = failure instanceof UnusableStateException || replica.prefersLeader();
-    if (!isRead || !isUnusable) {
-      return Destination.HERE;
+    if (!isRead || !isUnusable || (replica.leads() && !replica.hasValidState())) {
+      return null;
     }
-    if (!replica.leads()) {
-      return Destination.LEADER_FOR_READ;
-    }
-    // It has become the leader since it refused the read.
-    return replica.hasValidState() ? Destination.NEXT_LEADER : Destination.HERE;
+    return toLeader(replica, Motive.FAILED, replica.hasValidState() ? null : replica.refusal());
   }
 
-  /// Whether the primary datacenter must run an operation. Without a [Forward] it runs here, and
-  /// refuses what this datacenter must not do.
+  /// An isolated server asks any other one instead of the leader.
+  private static Redirect toLeader(
+      ReplicaStatus replica, Motive motive, @Nullable ApiException otherwise) {
+    if (!isIsolated(replica)) {
+      return new Redirect(Destination.LEADER, motive, otherwise);
+    }
+    boolean isRead = motive == Motive.PREFERRED || otherwise != null;
+    return new Redirect(
+        Destination.ANY_SERVER,
+        motive == Motive.FAILED ? motive : Motive.REQUIRED,
+        isRead ? replica.refusal() : new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
+  }
+
+  /// Whether the primary datacenter must run an operation. One that cannot be forwarded runs here,
+  /// and refuses what this datacenter must not do.
   boolean needsPrimary(Request request, Context context, History history) {
     return mayForward(request.envelope, history)
         && !primary.isEmpty()
@@ -148,11 +142,10 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
     }
   }
 
-  /// Whether any other server should be asked instead of the leader. A server without a valid state
-  /// may know no leader only because it is no member yet, and another one can answer stale reads
-  /// even without a leader.
-  boolean isIsolated() {
-    return replica != null && !replica.hasValidState() && !replica.contact().knownLeader();
+  /// A server without a valid state may know no leader only because it is no member yet, and
+  /// another one can answer stale reads even without a leader.
+  private static boolean isIsolated(ReplicaStatus replica) {
+    return !replica.hasValidState() && !replica.contact().knownLeader();
   }
 
   /// Replaces a denial by a server that no leader has confirmed since its start. Its state may be
@@ -176,10 +169,10 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
         && (placement != Placement.HEALTHY_SERVER || replica.hasValidState());
   }
 
-  boolean leavesDatacenter(String named, Forward forward) {
+  boolean leavesDatacenter(String named, Predicate<String> isKnown) {
     return !named.isEmpty()
         && !named.equals(datacenter)
-        && (replica == null || forward.knows(named));
+        && (replica == null || isKnown.test(named));
   }
 
   void requireLocal(Envelope envelope) {
@@ -189,10 +182,11 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
   }
 
   private static boolean mayForward(Envelope envelope, History history) {
-    return envelope.forward != null && !history.has(PARKED);
+    return envelope.isForwardable() && !history.has(PARKED);
   }
 
   private boolean isLocal(Envelope envelope) {
-    return envelope.datacenter.isEmpty() || envelope.datacenter.equals(datacenter);
+    String named = envelope.target().datacenter();
+    return named.isEmpty() || named.equals(datacenter);
   }
 }

@@ -8,12 +8,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
@@ -34,18 +34,15 @@ import org.jspecify.annotations.Nullable;
 ///    for it, as for most commands other than plain key writes, it is also decoded as a test.
 /// 2. _Waiting:_ in the [CommandQueue], which is fair among callers. Before that, [StateUpgrade]
 ///    refuses a command that needs a later state version.
-/// 3. _Proposed:_ if the log has no leader, the command returns to the queue, until another server
-///    leads or `rpc_hold_timeout` has passed.
+/// 3. _Proposed:_ once. If this server does not lead, it fails with [ErrorKind#NO_LEADER].
 /// 4. _Ended:_ applied with an [Outcome], refused, or failed with [ErrorKind#UNKNOWN_OUTCOME].
 ///
-/// [#proposeAsLeader] skips the checks of stage 1, and does not retry in stage 3.
+/// [#proposeAsLeader] skips the checks of stage 1.
 ///
 /// **Invariants.**
 ///
-/// - Applying a command needs no clock or randomness. Both are decided before it is encoded, and
-///   each retry sends the same bytes.
-/// - One call appends its command at most once. [LeaderRetry] repeats it only after a failure that
-///   proves that it was not appended.
+/// - Applying a command needs no clock or randomness. Both are decided before it is encoded.
+/// - One call appends its command at most once.
 /// - A command with owners is applied only to the entries for which it was authorized. Other
 ///   commands may replace these while it waits, so the owners travel with it and are compared
 ///   during apply. A mismatch changes nothing, which makes the retries of [#untilOwnersHold] safe.
@@ -66,8 +63,6 @@ public final class CommandProposer {
   private final MemoryGuard memory;
   private final StateUpgrade upgrade;
   private final CommandStamper stamper;
-  private final LeaderRetry leaderWait;
-  private final LeaderRetry withoutWaiting;
   private final CommandQueue queue;
   private final boolean automatic;
   private final AtomicReference<@Nullable Pause> paused;
@@ -87,19 +82,15 @@ public final class CommandProposer {
   private record Pause(BooleanSupplier condition, String reason) {}
 
   public CommandProposer(
-      ReplicatedLog<Outcome> log,
       CommandQueue queue,
       Supplier<Snapshot> snapshots,
       MemoryGuard memory,
       StateUpgrade upgrade,
-      CommandStamper stamper,
-      LeaderRetry leaderWait) {
+      CommandStamper stamper) {
     this.snapshots = snapshots;
     this.memory = memory;
     this.upgrade = upgrade;
     this.stamper = stamper;
-    this.leaderWait = leaderWait.unless(() -> othersLead(log));
-    withoutWaiting = leaderWait.unless(() -> true);
     this.queue = queue;
     automatic = false;
     tagging = null;
@@ -111,8 +102,6 @@ public final class CommandProposer {
     memory = other.memory;
     upgrade = other.upgrade;
     stamper = other.stamper;
-    leaderWait = other.leaderWait;
-    withoutWaiting = other.withoutWaiting;
     queue = other.queue;
     this.automatic = automatic;
     this.tagging = tagging;
@@ -144,11 +133,6 @@ public final class CommandProposer {
   /// @param reason the message of the error that the clients get
   public void pauseWhile(BooleanSupplier condition, String reason) {
     paused.set(new Pause(condition, reason));
-  }
-
-  /// Whether another server leads, so that waiting for this one to lead is useless.
-  private static boolean othersLead(ReplicatedLog<Outcome> log) {
-    return log.leader().filter(leader -> !leader.equals(log.status().id())).isPresent();
   }
 
   /// Proposes a command as the server itself, so that no caller is charged for it in the fair
@@ -194,7 +178,7 @@ public final class CommandProposer {
       encoded = CommandCodec.tagged(encoded, tagging.tag());
     }
     CompletableFuture<Outcome> outcome =
-        submit(logged, caller, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
+        submit(logged, caller, automatic ? CommandCodec.automatic(encoded) : encoded);
     memory.reserve(bytes, outcome);
     if (tagging != null) {
       outcome = outcome.thenApply(tagging::requireOwnTerm);
@@ -264,29 +248,27 @@ public final class CommandProposer {
     memory.admitRestore(bytes);
   }
 
-  /// Like [#propose], for commands that the leader decides itself. It never waits for a leader: the
-  /// next leader has to decide again.
+  /// Like [#propose], for commands that the leader decides itself.
   public CompletableFuture<Outcome> proposeAsLeader(Command command) {
     Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, NO_AUTHOR));
-    return submit(command, CallerId.SYSTEM, CommandCodec.automatic(encoded), withoutWaiting);
+    return submit(command, CallerId.SYSTEM, CommandCodec.automatic(encoded));
   }
 
-  private CompletableFuture<Outcome> submit(
-      Command command, CallerId caller, Bytes encoded, LeaderRetry wait) {
+  private CompletableFuture<Outcome> submit(Command command, CallerId caller, Bytes encoded) {
     int cost = CommandCost.of(command, snapshots.get());
     CallerId share = CommandCost.share(command, cost, caller);
+    RequestTrace.current().enter(RequestTrace.Phase.QUEUE);
+    if (!upgrade.isRequiredFor(command)) {
+      return LogErrors.translated(queue.propose(share, cost, command, encoded));
+    }
     Supplier<CompletableFuture<Outcome>> proposal =
         RequestTrace.propagating(() -> queue.propose(share, cost, command, encoded));
-    RequestTrace.current().enter(RequestTrace.Phase.QUEUE);
-    return upgrade.isRequiredFor(command)
-        ? upgrade
-            .require(command.requiredVersion(), share, wait)
-            .thenCompose(_ -> wait.call(share, proposal))
-        : wait.call(share, proposal);
+    return LogErrors.translated(
+        upgrade.require(command.requiredVersion()).thenCompose(_ -> proposal.get()));
   }
 
   /// Fails with an [ApiException] if the state has an earlier version.
   public CompletableFuture<Void> requireStateVersion(int version) {
-    return upgrade.require(version, CallerId.SYSTEM, leaderWait);
+    return LogErrors.translated(upgrade.require(version));
   }
 }

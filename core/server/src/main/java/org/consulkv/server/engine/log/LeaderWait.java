@@ -30,8 +30,9 @@ public final class LeaderWait {
 
   /// Runs a retry once, on the thread of the timers. The caller bounds the number of retries.
   ///
+  /// @param least the shortest pause, before its jitter
   /// @param limit the longest pause
-  public void retry(Duration limit, Runnable step) {
+  public void retry(Duration least, Duration limit, Runnable step) {
     var once =
         new Runnable() {
           @Override
@@ -42,7 +43,7 @@ public final class LeaderWait {
           }
         };
     long millis = Math.clamp(add(once) * MILLIS_PER_REQUEST, MIN_MILLIS, MAX_MILLIS);
-    Duration pause = randomSource.around(Duration.ofMillis(millis));
+    Duration pause = randomSource.around(Duration.ofMillis(Math.max(millis, least.toMillis())));
     timers.after(pause.compareTo(limit) < 0 ? pause : limit, once);
   }
 

@@ -66,14 +66,14 @@ public final class ReadBarrier implements ReplicaStatus {
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;
-  private final LeaderRetry leaderWait;
+  private final BarrierWait leaderWait;
 
   /// Waits for an election, but not once this server has lost its leader.
-  private final LeaderRetry electionWait;
+  private final BarrierWait electionWait;
 
   private final AtomicLong relayedIndex = new AtomicLong();
 
-  public ReadBarrier(ReplicatedLog<Outcome> log, Store store, LeaderRetry leaderWait) {
+  public ReadBarrier(ReplicatedLog<Outcome> log, Store store, BarrierWait leaderWait) {
     this.log = log;
     this.store = store;
     this.leaderWait = leaderWait;

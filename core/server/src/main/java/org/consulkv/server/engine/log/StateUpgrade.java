@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.peer.ServerClient;
@@ -54,7 +54,6 @@ public final class StateUpgrade {
 
   private final ReplicatedLog<Outcome> log;
   private final Supplier<Snapshot> state;
-  private final LeaderRetry leaderWait;
   private final ClusterMembers pool;
   private final ServerClient calls;
   private final Runnable initialized;
@@ -96,13 +95,11 @@ public final class StateUpgrade {
   public StateUpgrade(
       ReplicatedLog<Outcome> log,
       Supplier<Snapshot> state,
-      LeaderRetry leaderWait,
       ClusterMembers pool,
       ServerClient calls,
       Runnable initialized) {
     this.log = log;
     this.state = state;
-    this.leaderWait = leaderWait;
     this.pool = pool;
     this.calls = calls;
     this.initialized = initialized;
@@ -190,13 +187,11 @@ public final class StateUpgrade {
 
   /// Fails with an [ApiException] if the state has an earlier version. The local state does not
   /// prove that: this server may not have applied the latest version yet.
-  ///
-  /// @param wait repeats the attempt while there is no leader
-  CompletableFuture<Void> require(int version, CallerId caller, LeaderRetry wait) {
+  CompletableFuture<Void> require(int version) {
     if (version <= state.get().version()) {
       return CompletableFuture.completedFuture(null);
     }
-    return wait.call(caller, () -> state.get().isNew() ? initialize() : log.readBarrier())
+    return (state.get().isNew() ? initialize() : log.readBarrier())
         .thenRun(() -> {
           int current = state.get().version();
           if (current < version) {
@@ -232,9 +227,7 @@ public final class StateUpgrade {
               ErrorKind.CONFLICT,
               "the upgrade cannot be finalized yet: " + String.join("; ", obstacles)));
     }
-    return leaderWait
-        .unless(() -> !log.leads() && log.leader().isPresent())
-        .call(CallerId.SYSTEM, () -> proposeVersion(version))
+    return LogErrors.translated(proposeVersion(version))
         .thenRun(() ->
             LOG.atInfo()
                 .addKeyValue("version", version)

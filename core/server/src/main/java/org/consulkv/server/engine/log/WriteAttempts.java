@@ -2,10 +2,8 @@ package org.consulkv.server.engine.log;
 
 import java.util.function.Supplier;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.store.RecentOutcomes;
 import org.consulkv.state.store.RecentOutcomes.Finding;
@@ -33,11 +31,17 @@ public final class WriteAttempts {
   /// The position for a new attempt; [TermPosition#NONE] while a server of release 2.0 could be in
   /// the cluster, because it would apply the command in any term.
   public TermPosition position() {
-    Snapshot state = store.snapshot();
-    return replica.hasValidState() && state.version() >= StateVersion.RETRYABLE_WRITES
-        ? new TermPosition(
-            Timeline.hash(cluster.get(), 1) | 1, store.recentOutcomes().term(), state.index())
-        : TermPosition.NONE;
+    long term = term();
+    return term == 0
+        ? TermPosition.NONE
+        : new TermPosition(Timeline.hash(cluster.get(), 1) | 1, term, store.snapshot().index());
+  }
+
+  /// The term of [#position].
+  public long term() {
+    return replica.hasValidState() && store.snapshot().version() >= StateVersion.RETRYABLE_WRITES
+        ? store.recentOutcomes().term()
+        : 0;
   }
 
   /// Returns the proposer for the commands of an attempt. They get higher indexes than that of the
@@ -61,45 +65,37 @@ public final class WriteAttempts {
 
   /// Returns the record of an attempt that was applied.
   ///
+  /// @param isFromAgent whether another agent asks. It gets a final answer from the leader of the
+  ///   attempt's term, because no election is about to decide the attempt
   /// @throws AttemptRefusedException if it is lost for good
-  /// @throws ApiException if this server does not know its outcome
-  public Finding.Applied find(WriteAttempt attempt) {
+  /// @throws NoOutcomeException if this server does not know its outcome
+  public Finding.Applied find(WriteAttempt attempt, boolean isFromAgent) {
     TermPosition after = attempt.after();
+    RecentOutcomes recent = store.recentOutcomes();
+    boolean isFinal = isFromAgent && replica.leads() && recent.term() == after.term();
     if (!after.permitsAttempts() || position().cluster() != after.cluster()) {
-      throw unknown();
+      throw new NoOutcomeException(isFinal);
     }
-    return switch (store
-        .recentOutcomes()
-        .find(attempt.agent(), attempt.number(), after.term(), after.index())) {
+    return switch (recent.find(attempt.agent(), attempt.number(), after.term(), after.index())) {
       case Finding.Applied applied -> applied;
       case Finding.Lost _ -> throw new AttemptRefusedException(position());
-      case Finding.Unknown _ -> throw unknown();
+      case Finding.Unknown _ -> throw new NoOutcomeException(isFinal);
     };
   }
 
-  /// Returns the outcome of an applied attempt to the token that has made it.
+  /// Returns the outcome of an attempt to the token that has made it.
   ///
-  /// @throws ApiException if it was not kept, or must not be acknowledged
-  public Outcome outcome(Finding.Applied applied, String accessor) {
+  /// @throws ApiException as [#find], also if it was not kept or must not be acknowledged
+  public Outcome outcome(WriteAttempt attempt, String accessor) {
+    Finding.Applied applied = find(attempt, false);
     Outcome outcome = applied.outcome();
     if (outcome == null || applied.token() != tokenOf(accessor) || writes.isPaused()) {
-      throw unknown();
+      throw new NoOutcomeException(true);
     }
     return outcome;
   }
 
-  /// Whether this server still leads in the term of an attempt, so that no election is about to
-  /// decide it.
-  public boolean leadsInTermOf(WriteAttempt attempt) {
-    return replica.leads() && store.recentOutcomes().term() == attempt.after().term();
-  }
-
   private static long tokenOf(String accessor) {
     return Timeline.hash(accessor, 1);
-  }
-
-  private static ApiException unknown() {
-    return new ApiException(
-        ErrorKind.UNKNOWN_OUTCOME, "the outcome of the write is not known here");
   }
 }

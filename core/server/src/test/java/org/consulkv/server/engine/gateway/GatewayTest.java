@@ -18,6 +18,7 @@ import org.consulkv.server.cluster.autopilot.AutopilotOperations;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Redirect.Motive;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -159,15 +160,15 @@ class GatewayTest {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     Admitted admitted =
         gateway.admit(Envelope.of(Caller.of(token::get, audit), Runnable::run)).join();
-    assertThat(gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT))
-        .isCompletedWithValue("a/1");
+    assertThat(gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT).join().value())
+        .isEqualTo("a/1");
 
     token.set(token("b/", Access.WRITE));
 
     assertThat(gateway.run(admitted, new Touch("a/2", false), QueryOptions.DEFAULT).exceptionNow())
         .isInstanceOf(PermissionDeniedException.class);
-    assertThat(gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT))
-        .isCompletedWithValue("b/1");
+    assertThat(gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT).join().value())
+        .isEqualTo("b/1");
   }
 
   @Test
@@ -327,112 +328,73 @@ class GatewayTest {
         .withCauseInstanceOf(PermissionDeniedException.class);
   }
 
-  /// Records where the gateway sends a request.
-  private static final class Destinations implements Forward {
-    final List<String> chosen = new ArrayList<>();
-    Runnable comeBack = () -> {};
+  private static Envelope forwardable(String datacenter) {
+    return Envelope.ofSystem().with(new Envelope.Target(datacenter, "dc2"::equals, false));
+  }
 
-    @Override
-    public boolean knows(String datacenter) {
-      return datacenter.equals("dc2");
-    }
-
-    @Override
-    public void toDatacenter(String datacenter) {
-      chosen.add(datacenter);
-    }
-
-    @Override
-    public void toLeader(Runnable here) {
-      chosen.add("leader");
-      comeBack = here;
-    }
-
-    @Override
-    public boolean retry(Runnable here) {
-      return false;
-    }
+  static void assertRedirected(CompletableFuture<?> result, Destination to, Motive motive) {
+    assertThat(result.exceptionNow())
+        .isInstanceOfSatisfying(
+            Redirect.class,
+            redirect -> {
+              assertThat(redirect.destination()).isEqualTo(to);
+              assertThat(redirect.motive()).isEqualTo(motive);
+            });
   }
 
   @Test
-  void sendsAWriteToTheLeaderAndRunsItIfThisServerIsElected() {
-    var forward = new Destinations();
+  void redirectsAWriteToTheLeaderAndRunsItIfThisServerIsElected() {
+    Envelope envelope = forwardable("");
     node.log.lead(false);
-
-    CompletableFuture<String> result =
-        gateway.execute(Envelope.ofSystem().forwardedBy(forward), new Touch("a", false));
-    assertThat(forward.chosen).containsExactly("leader");
-    assertThat(result).isNotDone();
+    assertRedirected(
+        gateway.execute(envelope, new Touch("a", false)), Destination.LEADER, Motive.REQUIRED);
 
     node.log.lead(true);
-    forward.comeBack.run();
-    assertThat(result).isCompletedWithValue("a");
+    assertThat(gateway.execute(envelope, new Touch("a", false))).isCompletedWithValue("a");
   }
 
   @Test
-  void sendsAQueryThatNeedsNoStateToTheLeaderIfThisServerIsBehind() {
-    var forward = new Destinations();
+  void redirectsAQueryThatNeedsNoStateToTheLeaderIfThisServerIsBehind() {
     node.log.follow(Duration.ZERO);
     node.log.fallBehind();
 
-    var result =
-        gateway.execute(
-            Envelope.ofSystem().forwardedBy(forward), new RaftOperations.Configuration());
+    var result = gateway.execute(forwardable(""), new RaftOperations.Configuration());
 
-    assertThat(result).isNotDone();
-    assertThat(forward.chosen).containsExactly("leader");
+    assertRedirected(result, Destination.LEADER, Motive.FAILED);
   }
 
   @Test
   void runsNoOperationOfTheLeaderOnADegradedServerThatHasFailedToReachIt() {
-    var forward = new Destinations();
     node.log.follow(Duration.ZERO);
     node.log.nameLeader("other");
     node.log.health().set(new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, ""));
-    Envelope envelope = Envelope.ofSystem().forwardedBy(forward);
-    var health = new AutopilotOperations.Health();
-    List<CompletableFuture<?>> results = new ArrayList<>();
+    Envelope envelope = forwardable("");
+    var read = gateway.read(envelope, new KvReads.Entries(Key.of("")), QueryOptions.STALE);
+    assertRedirected(read, Destination.LEADER, Motive.PREFERRED);
 
-    gateway.admit(
-        envelope,
-        Admission.of(
-            Placement.HEALTHY_SERVER,
-            admitted -> results.add(gateway.run(admitted, health, QueryOptions.DEFAULT)),
-            failure -> results.add(CompletableFuture.failedFuture(failure))));
     node.log.health().set(ServerCondition.HEALTHY);
-    forward.comeBack.run();
+    Envelope back = envelope.with(envelope.target().readingHere());
 
-    assertThat(forward.chosen).containsExactly("leader", "leader");
-    assertThat(results).singleElement().matches(result -> !result.isDone());
+    assertRedirected(
+        gateway.execute(back, new AutopilotOperations.Health()),
+        Destination.LEADER,
+        Motive.REQUIRED);
   }
 
   @Test
   void answersAStaleReadOnAFollower() {
-    var forward = new Destinations();
     node.log.lead(false);
 
-    assertThat(
-            gateway.read(
-                Envelope.ofSystem().forwardedBy(forward),
-                new KvReads.Entries(Key.of("")),
-                QueryOptions.STALE))
+    assertThat(gateway.read(forwardable(""), new KvReads.Entries(Key.of("")), QueryOptions.STALE))
         .isCompleted();
-    assertThat(forward.chosen).isEmpty();
   }
 
   @Test
-  void forwardsToAKnownDatacenterBeforeItValidates() {
-    var forward = new Destinations();
+  void redirectsToAKnownDatacenterBeforeItValidates() {
+    var known = gateway.execute(forwardable("dc2"), new Touch("", false));
+    var unknown = gateway.execute(forwardable("dc3"), new Touch("a", false));
 
-    var known =
-        gateway.execute(
-            Envelope.ofSystem().forwardedBy(forward).addressedTo("dc2"), new Touch("", false));
-    var unknown =
-        gateway.execute(
-            Envelope.ofSystem().forwardedBy(forward).addressedTo("dc3"), new Touch("a", false));
-
-    assertThat(forward.chosen).containsExactly("dc2");
-    assertThat(known).isNotDone();
+    assertRedirected(known, new Destination.Datacenter("dc2"), Motive.REQUIRED);
     assertThat(unknown.exceptionNow()).hasMessage("No path to datacenter");
     assertThat(node.get("a")).isEmpty();
   }

@@ -1,9 +1,9 @@
 package org.consulkv.server.engine.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.server.engine.gateway.GatewayTest.assertRedirected;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AuditTrail;
@@ -13,6 +13,7 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.Redirect.Motive;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
@@ -27,27 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// The gateway of a server that has no state yet, or one that no leader has confirmed.
 class MissingStateTest {
   private final TestServer node = new TestServer();
-  private final List<String> sentTo = new ArrayList<>();
-  private Runnable again = () -> {};
-
-  private final Forward forward =
-      new Forward() {
-        @Override
-        public void toLeader(Runnable here) {
-          sentTo.add("leader");
-        }
-
-        @Override
-        public boolean toOtherServer(Runnable later) {
-          again = later;
-          return sentTo.add("other server");
-        }
-
-        @Override
-        public boolean retry(Runnable here) {
-          return false;
-        }
-      };
+  private final Envelope forwardable =
+      Envelope.ofSystem().with(new Envelope.Target("", _ -> false, false));
 
   private void enter(Phase phase) {
     node.log.lead(false);
@@ -75,7 +57,7 @@ class MissingStateTest {
   void answersAStaleReadFromItsOwnDiskWithoutALeader() {
     enter(Phase.LOADED);
 
-    assertThat(staleRead(Envelope.ofSystem().forwardedBy(forward))).isCompleted();
+    assertThat(staleRead(forwardable)).isCompleted();
   }
 
   @Test
@@ -84,21 +66,16 @@ class MissingStateTest {
     node.log.follow(Duration.ZERO);
     node.log.nameLeader("other");
 
-    assertThat(staleRead(Envelope.ofSystem().forwardedBy(forward))).isNotDone();
-    assertThat(sentTo).containsExactly("leader");
+    assertRedirected(staleRead(forwardable), Destination.LEADER, Motive.PREFERRED);
   }
 
   @Test
   void asksOtherServersWithoutALeaderAndAnswersOnceItHasLoadedItsState() {
     enter(Phase.REPLAYING);
-    CompletableFuture<?> read = staleRead(Envelope.ofSystem().forwardedBy(forward));
-    assertThat(sentTo).containsExactly("other server");
-    assertThat(read).isNotDone();
+    assertRedirected(staleRead(forwardable), Destination.ANY_SERVER, Motive.FAILED);
 
     enter(Phase.LOADED);
-    again.run();
-
-    assertThat(read).isCompleted();
+    assertThat(staleRead(forwardable)).isCompleted();
   }
 
   @Test

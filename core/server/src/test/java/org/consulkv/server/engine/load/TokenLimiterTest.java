@@ -21,6 +21,7 @@ import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
@@ -107,7 +108,8 @@ class TokenLimiterTest {
   void usesNothingOfTheLimitForAFurtherStepOfARequest() {
     limit(noisy, 1);
 
-    assertThat(read(Envelope.of(noisy, Runnable::run).countedElsewhere())).isCompleted();
+    assertThat(read(Envelope.of(noisy, Runnable::run).with(Charge.exempt().countedElsewhere())))
+        .isCompleted();
     assertThat(read(Envelope.of(noisy, Runnable::run))).succeedsWithin(Duration.ZERO);
     assertThat(read(Envelope.of(noisy, Runnable::run))).isCompletedExceptionally();
   }

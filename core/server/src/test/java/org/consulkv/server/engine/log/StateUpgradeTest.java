@@ -321,9 +321,7 @@ class StateUpgradeTest {
             log.close();
           }
         };
-    var retry =
-        new LeaderRetry(time, new LeaderWait(time, new SeededRandomSource(1)), Duration.ZERO, 1);
-    return new StateUpgrade(slow, store::snapshot, retry, pool, new Reports(), () -> {});
+    return new StateUpgrade(slow, store::snapshot, pool, new Reports(), () -> {});
   }
 
   @Test

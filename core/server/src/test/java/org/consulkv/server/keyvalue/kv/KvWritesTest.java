@@ -3,7 +3,6 @@ package org.consulkv.server.keyvalue.kv;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogException.Reason;
@@ -59,21 +58,10 @@ class KvWritesTest {
   }
 
   @Test
-  void waitsForALeaderUntilTheHoldTimeout() {
+  void leavesTheWaitForALeaderToTheCaller() {
     node.log.lead(false);
-    CompletableFuture<Boolean> held = put();
-    CompletableFuture<Boolean> refused = put();
-    node.time.advance(Duration.ofSeconds(3));
-    assertThat(held).isNotDone();
-    node.log.lead(true);
-    node.time.advance(Duration.ofSeconds(1));
-    assertThat(held).isCompletedWithValue(true);
-    assertThat(refused).isCompletedWithValue(true);
 
-    node.log.lead(false);
-    CompletableFuture<Boolean> late = put();
-    node.time.advance(Duration.ofSeconds(7));
-    assertRefused(late, ErrorKind.NO_LEADER, "No cluster leader");
+    assertRefused(put(), ErrorKind.NO_LEADER, "No cluster leader");
   }
 
   private CompletableFuture<Boolean> put() {

@@ -30,12 +30,15 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.routing.router.CallWorkers;
+import org.consulkv.routing.router.RetryLoop;
+import org.consulkv.routing.router.Routable;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Admission;
 import org.consulkv.server.engine.gateway.Admitted;
+import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.Reader;
@@ -66,6 +69,7 @@ final class Call extends CallRequest implements Admission {
           new DefaultThreadFactory("consul-calls", true));
 
   final Methods methods;
+  final long startNanos;
 
   final RunningCall running = new RunningCall();
   final EventExecutor loop = LOOPS.next();
@@ -74,9 +78,16 @@ final class Call extends CallRequest implements Admission {
   private @Nullable Envelope envelope;
   private @Nullable Admitted admitted;
 
+  /// That of the last action.
+  private volatile Freshness freshness = Freshness.CURRENT;
+
+  /// Null until a pass through the gateway has failed.
+  private volatile @Nullable CallForwarder forwarder;
+
   Call(Methods methods, Method method, ConsulCall sent) {
     super(method, sent);
     this.methods = methods;
+    startNanos = agent().router().nanos();
     // Reads wait for changes, and the methods of operators take long by design.
     trace = method.writes && !method.isForOperators() ? RequestTrace.ofCall() : RequestTrace.NONE;
   }
@@ -123,21 +134,25 @@ final class Call extends CallRequest implements Admission {
   }
 
   private void admit(AuditTrail trail) {
-    Envelope made =
+    Charge charge =
+        method.isForOperators()
+            ? Charge.exempt()
+            : Charge.limited(method.name, method.placement == Placement.LEADER);
+    envelope =
         Envelope.of(secret(), address(), loop)
-            .auditedBy(trail)
-            .tracedBy(trace)
-            .addressedTo(datacenter())
-            .sentByAgent(0)
-            .endingStaleWaits(methods.endsStaleWait)
-            .forwardedBy(new CallForwarder(this, agent().router()))
+            .with(new Envelope.Records(trail, trace, charge))
+            .with(new Envelope.Target(datacenter(), agent().router()::knows, false))
+            .with(new Envelope.Sender(true, 0, methods.endsStaleWait))
             .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
             .guardedBy(this::requireRoom);
-    envelope =
-        method.isForOperators()
-            ? made
-            : made.limitedAs(method.name, method.placement == Placement.LEADER);
-    gateway().admit(made, this);
+    gateway().admit(envelope, this);
+  }
+
+  /// As [Routable#runHere].
+  void admitAgain(boolean readsHere) {
+    Envelope same = envelope();
+    Envelope next = readsHere ? same.with(same.target().readingHere()) : same;
+    loop.execute(() -> attempt(() -> gateway().admit(next, this)));
   }
 
   private void requireRoom(Caller caller) {
@@ -190,10 +205,20 @@ final class Call extends CallRequest implements Admission {
             }));
   }
 
-  /// The error of a read may be caused by the shutdown or degradation of this server, so that
-  /// another one must be asked.
+  /// Ends this pass through the gateway; the [RetryLoop] decides what follows.
   @Override
   public void fail(Throwable failure) {
+    if (running.isDone()) {
+      return;
+    }
+    CallForwarder retries = Objects.requireNonNullElseGet(forwarder, () -> new CallForwarder(this));
+    forwarder = retries;
+    retries.loop.failed(failure);
+  }
+
+  /// Ends the call with an error. That of a read may be caused by the shutdown or degradation of
+  /// this server, so that another one must be asked.
+  void reject(Throwable failure) {
     if (running.isDone()) {
       return;
     }
@@ -339,7 +364,11 @@ final class Call extends CallRequest implements Admission {
 
   /// Runs an action. The future completes on the loop.
   <R extends @Nullable Object> CompletableFuture<R> run(Action<R> action) {
-    return follow(gateway().run(admitted(), action, options()));
+    return follow(gateway().run(admitted(), action, options()))
+        .thenApply(answered -> {
+          freshness = answered.freshness();
+          return answered.value();
+        });
   }
 
   /// Runs an action whose result is the whole reply.
@@ -359,7 +388,7 @@ final class Call extends CallRequest implements Admission {
           var answer = new CompletableFuture<Answer>();
           deliver(
               new Indexed<>(1, new Result.Encoder<>(writer, false).encode(value, false)),
-              envelope().freshness(),
+              freshness,
               answer);
           return answer;
         });
@@ -370,7 +399,7 @@ final class Call extends CallRequest implements Admission {
   private void deliver(Indexed<Result> result, Freshness freshness, CompletableFuture<Answer> to) {
     ReplicaStatus.Contact contact = methods.contact(freshness);
     // The step on the loop lets the translation add its steps before the worker runs them.
-    CallerId caller = envelope == null ? address() : envelope.callerId();
+    CallerId caller = admitted == null ? address() : admitted.caller().id();
     Executor later = task -> loop.execute(() -> workers().execute(task));
     CompletableFuture<JsonBody> body =
         AsyncErrors.attempt(() -> result.value().body(caller, later, !method.writes));
@@ -405,7 +434,7 @@ final class Call extends CallRequest implements Admission {
 
   /// Admits the call again with its token, which its method has ignored so far.
   CompletableFuture<Admitted> authenticate() {
-    return follow(gateway().admit(envelope().further().ignoringToken(false)));
+    return follow(gateway().admit(envelope().ignoringToken(false)));
   }
 
   private Envelope envelope() {
@@ -413,7 +442,7 @@ final class Call extends CallRequest implements Admission {
   }
 
   Caller caller() {
-    return Objects.requireNonNull(envelope().caller(), "the call is not authenticated yet");
+    return admitted().caller();
   }
 
   /// Empty for the anonymous token. The server's default token never applies.

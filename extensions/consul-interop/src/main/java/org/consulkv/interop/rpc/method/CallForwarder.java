@@ -1,7 +1,8 @@
 package org.consulkv.interop.rpc.method;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.interop.rpc.wire.ErrorTexts;
@@ -11,33 +12,47 @@ import org.consulkv.interop.takeover.ConsulCalls.ConsulReply;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.routing.router.Relay;
+import org.consulkv.routing.router.RetryLoop;
+import org.consulkv.routing.router.Routable;
 import org.consulkv.routing.router.RoutedCall;
-import org.consulkv.routing.router.Router;
-import org.consulkv.routing.router.Router.Destination;
-import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.Destination;
+import org.consulkv.server.engine.log.WriteAttempt;
+import org.consulkv.state.acl.Role;
+import org.jspecify.annotations.Nullable;
 
-/// Relays a call of a Consul agent to another server.
+/// Relays a call of a Consul agent to another server. Such an agent does not wait for a leader as
+/// ours do, so the first server waits for it.
 ///
-/// Threading: as [Relay].
-final class CallForwarder extends Relay {
+/// Threading: as [Routable].
+final class CallForwarder implements Routable {
   /// To another datacenter and its leader, to the primary datacenter and its leader, and one more.
   private static final int MAX_HOPS = 5;
 
+  final RetryLoop loop;
   private final Call call;
 
-  CallForwarder(Call call, Router router) {
-    super(router, call.methods.readYourWrites, call.loop, router.nanos());
+  CallForwarder(Call call) {
     this.call = call;
+    loop = new RetryLoop(call.agent().router(), this, null);
+  }
+
+  /// A server that has lost its leader, or is stopping, lets the agent try another one.
+  static Role role(ConsulCall sent, Agent agent) {
+    if (sent.onlyLeader()
+        || agent.cluster().positions().isLeaderless()
+        || agent.rpc().gate().isStopping()) {
+      return Role.LAST;
+    }
+    return sent.hops() == 0 ? Role.FIRST : Role.RELAY;
   }
 
   /// Returns the call for the next server.
   ///
   /// @throws ApiException if servers that disagree about the leader keep forwarding it
-  static ConsulCall next(ConsulCall sent, String datacenter, boolean onlyLeader) {
+  static ConsulCall next(ConsulCall sent, Destination to, String local) {
     if (Integer.compareUnsigned(sent.hops(), MAX_HOPS) >= 0) {
       throw ApiException.refused("the request was forwarded too often");
     }
@@ -46,8 +61,8 @@ final class CallForwarder extends Relay {
         sent.request(),
         sent.agent(),
         sent.origin(),
-        datacenter,
-        onlyLeader,
+        to instanceof Destination.Datacenter(String other) ? other : local,
+        to instanceof Destination.Leader,
         sent.hops() + 1,
         sent.release());
   }
@@ -83,55 +98,62 @@ final class CallForwarder extends Relay {
   }
 
   @Override
-  protected RoutedCall encode(Hop hop) {
-    String datacenter =
-        hop.to() instanceof Destination.Datacenter(String other) ? other : call.methods.datacenter;
-    Duration timeout = call.agent().config().limits().rpcClientTimeout();
-    boolean immediate = !call.method.writes && !call.blocks();
-    return new RoutedCall(
-        ConsulCalls.CALL.name(),
-        ConsulCalls.CALL.encodeRequest(next(call.sent, datacenter, hop.isToLeader())),
-        !call.method.writes,
-        call.blocks() ? timeout.plus(call.methods.waits.longest(call.maxWait())) : timeout,
-        hop.sinceNanos(),
-        _ -> immediate,
-        call::address);
+  public Role role() {
+    return role(call.sent, call.agent());
   }
 
   @Override
-  protected DecodedAnswer decode(Hop hop, Bytes answer) {
-    ConsulReply reply = ConsulCalls.CALL.decodeResponse(answer);
-    Bytes body = body(reply);
-    return new DecodedAnswer(reply.applied(), () -> call.succeed(body));
+  public long sinceNanos() {
+    return call.blocks() ? call.agent().router().nanos() : call.startNanos;
   }
 
   @Override
-  protected void fail(Hop hop, Throwable failure) {
-    call.fail(
-        RpcErrors.foundNoLeader(failure)
-            ? new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, failure)
-            : failure);
-  }
-
-  @Override
-  protected void cancelOnDisconnect(CompletableFuture<?> answer) {
-    call.cancelWithCall(() -> answer.cancel(false));
-  }
-
-  @Override
-  protected boolean returnForRetry() {
-    boolean returns =
-        call.sent.onlyLeader()
-            || call.agent().cluster().seenStates().isLeaderless()
-            || call.agent().rpc().gate().isStopping();
-    if (returns) {
-      call.fail(new RpcException(Reason.NO_LEADER, "this server is not the leader"));
-    }
-    return returns;
-  }
-
-  @Override
-  protected CallerId caller() {
+  public CallerId caller() {
     return call.address();
+  }
+
+  @Override
+  public void runHere(@Nullable WriteAttempt attempt, boolean readsHere) {
+    call.admitAgain(readsHere);
+  }
+
+  @Override
+  public RoutedCall callTo(Destination to) {
+    Bytes request = ConsulCalls.CALL.encodeRequest(next(call.sent, to, call.methods.datacenter));
+    Duration timeout = call.agent().config().limits().rpcClientTimeout();
+    boolean writes = call.method.writes;
+    if (!writes) {
+      call.cancelWithCall(loop::cancel);
+    }
+    boolean isDueAtOnce = !writes && !call.blocks();
+    Function<Bytes, RoutedCall.Answer> decoder =
+        encoded -> {
+          ConsulReply reply = ConsulCalls.CALL.decodeResponse(encoded);
+          return new RoutedCall.Answer(
+              false, isDueAtOnce, () -> deliver(reply, writes && to instanceof Destination.Leader));
+        };
+    return new RoutedCall(
+        writes ? Set.of() : Set.of(RoutedCall.Trait.QUERY),
+        call.blocks() ? timeout.plus(call.methods.waits.longest(call.maxWait())) : timeout,
+        hop -> hop.call(ConsulCalls.CALL.name(), request, decoder));
+  }
+
+  private void deliver(ConsulReply reply, boolean isLeadersWrite) {
+    Bytes body = body(reply);
+    if (isLeadersWrite) {
+      call.failWith(
+          call.agent()
+              .cluster()
+              .positions()
+              .reached(reply.applied())
+              .thenRun(() -> call.succeed(body)));
+    } else {
+      call.succeed(body);
+    }
+  }
+
+  @Override
+  public void fail(Throwable failure) {
+    call.reject(failure);
   }
 }

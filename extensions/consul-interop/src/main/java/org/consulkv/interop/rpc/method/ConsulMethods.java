@@ -183,6 +183,6 @@ public final class ConsulMethods {
   }
 
   private ConsulReply succeeded(Bytes body) {
-    return new ConsulReply(body, methods.readYourWrites.applied(), "", "");
+    return new ConsulReply(body, methods.server.appliedIndex(), "", "");
   }
 }

@@ -20,7 +20,6 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.WaitTimes;
@@ -47,7 +46,6 @@ final class Methods {
   final Server server;
   final String datacenter;
   final WaitTimes waits;
-  final ReadYourWrites readYourWrites;
   final Metrics.Counter queries;
 
   /// Consul's agents report an error if all servers end a stale blocking query. So it stays while
@@ -72,7 +70,6 @@ final class Methods {
     waits =
         new WaitTimes(
             new SystemRandomSource(), config.queries().defaultTime(), config.queries().maxTime());
-    readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
     endsStaleWait =
         waited ->
             waited.compareTo(Envelope.MIN_STALE_WAIT) >= 0 && agent.router().othersHaveMajority();

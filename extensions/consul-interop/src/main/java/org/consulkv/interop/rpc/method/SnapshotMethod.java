@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.interop.rpc.transport.Snapshots;
@@ -17,21 +18,24 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.ChargedOutput;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
-import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.routing.router.DirectCall;
 import org.consulkv.routing.router.LengthPrefixed;
-import org.consulkv.routing.router.Router.Destination;
+import org.consulkv.routing.router.StreamedRequest;
 import org.consulkv.server.cluster.operator.SnapshotArchive;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Admission;
 import org.consulkv.server.engine.gateway.Admitted;
+import org.consulkv.server.engine.gateway.Charge;
+import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.gateway.Envelope;
-import org.consulkv.server.engine.gateway.Forward;
 import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.Redirect;
+import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Placement;
@@ -98,7 +102,7 @@ final class SnapshotMethod implements Snapshots {
   }
 
   /// Threading: one stage of the gateway at a time.
-  private final class Exchange implements Forward {
+  private final class Exchange {
     final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private final ConsulCall sent;
     private final SnapshotRequest request;
@@ -118,16 +122,13 @@ final class SnapshotMethod implements Snapshots {
                   CallerId.ofAddress(sent.agent().ip()),
                   Thread::startVirtualThread)
               .auditedBy(trail)
-              .addressedTo(request.datacenter())
-              .limitedAs(NAME, request.restores())
-              .forwardedBy(this)
+              .with(Charge.limited(NAME, request.restores()))
+              .with(new Envelope.Target(request.datacenter(), methods.agent.router()::knows, false))
               .guardedBy(caller -> caller.require(Permission.ACL_WRITE));
       methods
           .server
           .gateway()
-          .admit(
-              envelope,
-              Admission.of(Placement.ANY_SERVER, this::run, outcome::completeExceptionally));
+          .admit(envelope, Admission.of(Placement.ANY_SERVER, this::run, this::fail));
     }
 
     private void run(Admitted admitted) {
@@ -149,65 +150,57 @@ final class SnapshotMethod implements Snapshots {
                     admitted,
                     SnapshotOperations.Save.NATIVE,
                     request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
-                .thenApply(
-                    export -> to -> save(export.archive(), stateMark, admitted.envelope(), to));
+                .thenApply(export ->
+                    to ->
+                        save(
+                            export.value().archive(), export.freshness(), stateMark, admitted, to));
       }
-      var _ = result.thenApply(outcome::complete).exceptionally(outcome::completeExceptionally);
+      AsyncErrors.whenDone(
+          result,
+          (next, failure) -> {
+            if (failure == null) {
+              outcome.complete(next);
+            } else {
+              fail(failure);
+            }
+          });
+    }
+
+    /// An archive that this server has begun to read cannot go elsewhere.
+    private void fail(Throwable failure) {
+      if (AsyncErrors.cause(failure) instanceof Redirect redirect
+          && !(request.restores() && redirect.motive() == Redirect.Motive.FAILED)) {
+        outcome.complete(to -> relay(redirect.destination(), to));
+      } else {
+        outcome.completeExceptionally(failure);
+      }
     }
 
     /// The archive is written from a state that becomes older while the caller reads.
     private void save(
-        SnapshotArchive saved, long stateMark, Envelope envelope, Snapshots.Receiver to)
+        SnapshotArchive saved,
+        Freshness freshness,
+        long stateMark,
+        Admitted admitted,
+        Snapshots.Receiver to)
         throws IOException {
       OutputBudget.Charge charge =
           OutputBudget.PROCESS.chargeStream(
-              envelope.callerId(), BUFFER_BYTES, OutputBudget.Shared.ofState(stateMark));
+              admitted.caller().id(), BUFFER_BYTES, OutputBudget.Shared.ofState(stateMark));
       try {
-        Bytes reply =
-            Snapshots.reply("", saved.meta().index(), methods.contact(envelope.freshness()));
+        Bytes reply = Snapshots.reply("", saved.meta().index(), methods.contact(freshness));
         saved.writeTo(new ChargedOutput(to.begin(reply), charge));
       } finally {
         charge.end();
       }
     }
 
-    @Override
-    public boolean knows(String datacenter) {
-      return methods.agent.router().knows(datacenter);
-    }
-
-    @Override
-    public void toDatacenter(String datacenter) {
-      outcome.complete(to -> relay(new Destination.Datacenter(datacenter), datacenter, to));
-    }
-
-    @Override
-    public void toPrimary(String datacenter) {
-      throw new IllegalStateException("each datacenter has snapshots of its own");
-    }
-
-    @Override
-    public void toLeader(Runnable here) {
-      if (sent.onlyLeader()) {
-        outcome.completeExceptionally(
-            new RpcException(Reason.NO_LEADER, "this server is not the leader"));
-      } else {
-        outcome.complete(to -> relay(new Destination.Leader(), methods.datacenter, to));
-      }
-    }
-
-    /// The archive may have been read.
-    @Override
-    public boolean retry(Runnable here) {
-      return false;
-    }
-
-    private void relay(Destination destination, String datacenter, Snapshots.Receiver to)
-        throws IOException {
+    private void relay(Destination destination, Snapshots.Receiver to) throws IOException {
       boolean isLeader = destination instanceof Destination.Leader;
       Bytes head =
           LengthPrefixed.of(
-              ConsulCalls.SNAPSHOT.encodeRequest(CallForwarder.next(sent, datacenter, isLeader)));
+              ConsulCalls.SNAPSHOT.encodeRequest(
+                  CallForwarder.next(sent, destination, methods.datacenter)));
       InputStream known = new ByteArrayInputStream(head.shared());
       CallerId caller = CallerId.ofAddress(sent.agent().ip());
       Account relays = isLeader ? toLeader : toOthers;
@@ -215,21 +208,25 @@ final class SnapshotMethod implements Snapshots {
         throw new ApiException(
             ErrorKind.TOO_MANY_REQUESTS, "too many snapshots are in progress; try again later");
       }
+      var whole =
+          new StreamedRequest(
+              ConsulCalls.SNAPSHOT.name(),
+              request.restores() ? new SequenceInputStream(known, archive) : known);
       try (InputStream in =
-          methods
-              .agent
-              .router()
-              .exchange(
+          DirectCall.stream(
+                  methods.agent.router(),
+                  CallForwarder.role(sent, methods.agent),
                   destination,
-                  ConsulCalls.SNAPSHOT.name(),
-                  request.restores() ? new SequenceInputStream(known, archive) : known)) {
+                  whole,
+                  Thread::startVirtualThread)
+              .join()) {
         ConsulReply reply = ConsulCalls.SNAPSHOT.decodeResponse(LengthPrefixed.read(in));
         Bytes body = CallForwarder.body(reply);
         if (isLeader && request.restores()) {
-          methods.readYourWrites.reached(reply.applied()).join();
+          methods.agent.cluster().positions().reached(reply.applied()).join();
         }
         in.transferTo(to.begin(body));
-      } catch (ApiException failure) {
+      } catch (ApiException | CompletionException failure) {
         throw ErrorTexts.toRpc(failure);
       } finally {
         relays.release(caller, 1);

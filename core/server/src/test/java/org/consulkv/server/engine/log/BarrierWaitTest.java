@@ -14,14 +14,14 @@ import org.consulkv.testkit.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class LeaderRetryTest {
+class BarrierWaitTest {
   private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private static final Duration LIMIT = Duration.ofSeconds(7);
 
   private final VirtualTime time = new VirtualTime();
   private final LeaderWait pauses = new LeaderWait(time, new SeededRandomSource(1));
-  private final LeaderRetry hold = new LeaderRetry(time, pauses, LIMIT, 2);
+  private final BarrierWait hold = new BarrierWait(time, pauses, LIMIT, 2);
   private @Nullable Reason refusal = Reason.NO_LEADER;
   private int attempts;
 
@@ -38,7 +38,7 @@ class LeaderRetryTest {
 
   @Test
   void continuesAllRequestsOnceAsSoonAsALeaderIsReady() {
-    var crowded = new LeaderRetry(time, pauses, LIMIT, 500);
+    var crowded = new BarrierWait(time, pauses, LIMIT, 500);
     var answers =
         IntStream.range(0, 300).mapToObj(_ -> crowded.call(NOISY, this::attempt)).toList();
     refusal = null;
@@ -67,7 +67,7 @@ class LeaderRetryTest {
   @Test
   void retriesLessOftenWhenManyRequestsWait() {
     int requests = 500;
-    var crowded = new LeaderRetry(time, pauses, LIMIT, requests);
+    var crowded = new BarrierWait(time, pauses, LIMIT, requests);
     for (int i = 0; i < requests; i++) {
       var _ = crowded.call(NOISY, this::attempt);
     }
@@ -116,7 +116,7 @@ class LeaderRetryTest {
 
   @Test
   void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
-    var shared = new LeaderRetry(time, pauses, LIMIT, 80);
+    var shared = new BarrierWait(time, pauses, LIMIT, 80);
     assertThat(IntStream.range(0, 100).filter(_ -> !shared.call(NOISY, this::attempt).isDone()))
         .hasSize(70);
 

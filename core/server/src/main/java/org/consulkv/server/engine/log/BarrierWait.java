@@ -10,13 +10,14 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.LogErrors;
 
-/// Retries calls that failed because there was no leader, until there is one or `rpc_hold_timeout`
-/// has passed. Other failures are not retried: the command may have been appended to the log.
+/// The wait at the [ReadBarrier] during an election: asks the log again until a leader has
+/// confirmed this server's state, or `rpc_hold_timeout` has passed. Writes do not wait here.
 ///
 /// Threading: thread-safe.
-public final class LeaderRetry {
+public final class BarrierWait {
   private final Clock clock;
   private final LeaderWait pauses;
   private final Duration limit;
@@ -24,11 +25,11 @@ public final class LeaderRetry {
   private final Account waiting;
   private final BooleanSupplier skipWaiting;
 
-  public LeaderRetry(Clock clock, LeaderWait pauses, Duration limit, int capacity) {
+  public BarrierWait(Clock clock, LeaderWait pauses, Duration limit, int capacity) {
     this(clock, pauses, limit, Account.ofSlots(capacity), () -> false);
   }
 
-  private LeaderRetry(
+  private BarrierWait(
       Clock clock,
       LeaderWait pauses,
       Duration limit,
@@ -43,8 +44,8 @@ public final class LeaderRetry {
 
   /// Returns a copy that does not retry while the condition is true. Both share the limit of
   /// waiting calls.
-  LeaderRetry unless(BooleanSupplier skipWaiting) {
-    return new LeaderRetry(clock, pauses, limit, waiting, skipWaiting);
+  BarrierWait unless(BooleanSupplier skipWaiting) {
+    return new BarrierWait(clock, pauses, limit, waiting, skipWaiting);
   }
 
   /// Starts the call and returns its future, or one that completes after retries. All failures are
@@ -93,6 +94,7 @@ public final class LeaderRetry {
       return false;
     }
     pauses.retry(
+        Duration.ZERO,
         Duration.ofNanos(leftNanos),
         () -> completeOrRetry(caller, attempt.get(), attempt, result, sinceNanos, true));
     return true;

@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.log.AttemptRefusedException;
+import org.consulkv.server.engine.log.NoOutcomeException;
+import org.consulkv.server.engine.log.ReplayedException;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Attempts of retryable writes, and inquiries about them, on one server.
-class AttemptReceiptTest {
+class InquiryTest {
   private static final Key KEY = Key.of("a");
   private static final Action<KvOutcome> CREATE =
       new KvWrites.Put(new KvCommand.CompareAndSet(KEY, Bytes.EMPTY, 0, 0));
@@ -42,11 +44,6 @@ class AttemptReceiptTest {
   }
 
   private <R extends @Nullable Object> CompletableFuture<R> run(WriteAttempt as, Action<R> action) {
-    return run(new AttemptReceipt(as), action);
-  }
-
-  private <R extends @Nullable Object> CompletableFuture<R> run(
-      AttemptReceipt as, Action<R> action) {
     return node.server.gateway().execute(Envelope.ofSystem().attempting(as), action);
   }
 
@@ -57,9 +54,7 @@ class AttemptReceiptTest {
   }
 
   private void assertInconclusive(WriteAttempt asked) {
-    var receipt = new AttemptReceipt(asked.inquiry());
-    assertThat(run(receipt, CREATE).exceptionNow()).isNotInstanceOf(AttemptRefusedException.class);
-    assertThat(receipt.isConclusive()).isFalse();
+    assertThat(run(asked.inquiry(), CREATE).exceptionNow()).isInstanceOf(NoOutcomeException.class);
   }
 
   @Test
@@ -67,10 +62,8 @@ class AttemptReceiptTest {
     assertThat(run(attempt, CREATE).join()).isEqualTo(KvOutcome.DONE);
     node.log.follow(Duration.ZERO);
     long index = node.store.snapshot().index();
-    var receipt = new AttemptReceipt(attempt.inquiry());
 
-    assertThat(run(receipt, CREATE).join()).isEqualTo(KvOutcome.DONE);
-    assertThat(receipt.isConclusive()).isTrue();
+    assertThat(run(attempt.inquiry(), CREATE).join()).isEqualTo(KvOutcome.DONE);
     assertThat(node.store.snapshot().index()).isEqualTo(index);
   }
 
@@ -91,10 +84,10 @@ class AttemptReceiptTest {
   void anInquiryGetsTheErrorOfItsWrite() {
     var lock = new KvWrites.Put(new KvCommand.Lock(KEY, Bytes.EMPTY, 0, "no such session"));
     Throwable first = run(attempt, lock).exceptionNow();
-    var receipt = new AttemptReceipt(attempt.inquiry());
 
-    assertThat(run(receipt, lock).exceptionNow()).hasMessage(first.getMessage());
-    assertThat(receipt.isConclusive()).isTrue();
+    assertThat(run(attempt.inquiry(), lock).exceptionNow())
+        .isInstanceOf(ReplayedException.class)
+        .hasMessage(first.getMessage());
   }
 
   @Test

@@ -8,16 +8,18 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Destination;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class StreamingCallTest {
+class StreamedRequestTest {
   private final FakeCluster cluster = new FakeCluster();
 
   @BeforeEach
@@ -39,8 +41,16 @@ class StreamingCallTest {
   }
 
   private String send(InputStream request) throws IOException {
-    Router router = cluster.router(1, 10);
-    return new String(router.exchange(router.anyServer(), "long", request).readAllBytes(), UTF_8);
+    return new String(exchange(request).join().readAllBytes(), UTF_8);
+  }
+
+  private CompletableFuture<InputStream> exchange(InputStream request) {
+    return DirectCall.stream(
+        cluster.router(1, 10),
+        Routable.Role.FIRST,
+        Destination.ANY_SERVER,
+        new StreamedRequest("long", request),
+        Runnable::run);
   }
 
   private static InputStream oneTimeStream(String text) {
@@ -70,20 +80,19 @@ class StreamingCallTest {
     "UNREACHABLE, rpc error: no server answered: not yet"
   })
   void saysWhyTheServersThatItKnowsDidNotAnswer(Reason reason, String expected) {
-    Router router = cluster.router(1, 10);
     cluster.streams =
         (_, _) -> {
           cluster.time.advance(FakeCluster.HOLD);
           throw new RpcException(reason, "not yet");
         };
-    assertThatThrownBy(() -> router.exchange(router.anyServer(), "long", rewindableStream("")))
-        .hasMessage(expected);
+    assertThat(exchange(rewindableStream("")).exceptionNow()).hasMessage(expected);
   }
 
   @Test
   void doesNotRetryAPartlyReadRequest() {
     firstServerFails(Reason.UNREACHABLE, true);
-    assertThatThrownBy(() -> send(oneTimeStream("all of it"))).isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> send(oneTimeStream("all of it")))
+        .hasCauseInstanceOf(ApiException.class);
     assertThat(cluster.asked).hasSize(1);
   }
 }

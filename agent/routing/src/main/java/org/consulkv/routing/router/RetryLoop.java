@@ -1,0 +1,392 @@
+package org.consulkv.routing.router;
+
+import static java.util.Objects.requireNonNull;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.router.RetryPolicy.Failure;
+import org.consulkv.routing.router.RetryPolicy.Kind;
+import org.consulkv.routing.router.RetryPolicy.Situation;
+import org.consulkv.routing.router.Routable.Role;
+import org.consulkv.routing.router.RoutedCall.Answer;
+import org.consulkv.routing.router.RoutedCall.Hop;
+import org.consulkv.routing.router.RoutedCall.Trait;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.Destination;
+import org.consulkv.server.engine.gateway.Redirect;
+import org.consulkv.server.engine.gateway.Redirect.Motive;
+import org.consulkv.server.engine.log.AttemptRefusedException;
+import org.consulkv.server.engine.log.NoOutcomeException;
+import org.consulkv.server.engine.log.ReplayedException;
+import org.consulkv.server.engine.log.TermPosition;
+import org.consulkv.server.engine.log.WriteAttempt;
+import org.jspecify.annotations.Nullable;
+
+/// Takes one request to an agent that can answer it. A _try_ is a pass through this agent's
+/// gateway, or one call to another agent. After each try that fails, the loop asks the
+/// [RetryPolicy], and does what that says. Nothing else on the path of a request repeats it.
+///
+/// A front end starts the first try itself, and needs a loop only when that has [#failed], which
+/// includes a [Redirect].
+///
+/// **Invariants.**
+///
+/// - A request has one try or pause at a time.
+/// - It ends once: with an answer, [Routable#fail], [Routable#returnToSender] or [#cancel].
+/// - Once a write is [#lost], its client hears of no other error, because every other one would
+///   suggest that nothing was changed. Only the answer to an inquiry lifts that.
+///
+/// Threading: one step at a time, on the threads of the front end, the network and timers.
+/// [#interrupt] and [#cancel] are thread-safe.
+public final class RetryLoop {
+  /// After an election, one refusal is normal. Many mean that the servers disagree about the term.
+  private static final int IMMEDIATE_ATTEMPTS = 2;
+
+  /// A server that was frozen for all of `rpc_hold_timeout` needs this time to catch up.
+  private static final Duration MIN_INQUIRY = Duration.ofSeconds(2);
+
+  private final Router router;
+  private final Routable request;
+
+  /// Null unless the next try is an attempt of a retryable write, or an inquiry.
+  private @Nullable WriteAttempt attempt;
+
+  /// Null while the request runs here.
+  private @Nullable Leg leg;
+
+  /// The error about a write that may have had an effect.
+  private @Nullable Throwable lost;
+
+  private final Hold hold;
+  private int refusals;
+  private boolean wasSent;
+
+  /// The call or pause in progress.
+  private volatile @Nullable CompletableFuture<?> step;
+
+  private volatile @Nullable Throwable interruption;
+  private volatile boolean isCancelled;
+
+  /// The way of the request from a redirect on.
+  private record Leg(Redirect redirect, RoutedCall call, Receivers receivers) {
+    Destination destination() {
+      return redirect.destination();
+    }
+  }
+
+  /// @param attempt that of the first try; null for an ordinary request
+  public RetryLoop(Router router, Routable request, @Nullable WriteAttempt attempt) {
+    this.router = router;
+    this.request = request;
+    this.attempt = attempt;
+    hold = new Hold(router, request);
+  }
+
+  /// Continues after a try on this agent.
+  public void failed(Throwable problem) {
+    Throwable cause = AsyncErrors.cause(problem);
+    switch (cause) {
+      case Redirect redirect -> follow(redirect);
+      case ReplayedException outcome -> {
+        lost = null;
+        fail(outcome);
+      }
+      default -> decide(failureHere(cause), cause);
+    }
+  }
+
+  /// Ends the present or the next call or pause, and fails the request.
+  public void interrupt(Throwable reason) {
+    interruption = reason;
+    CompletableFuture<?> open = step;
+    if (open != null) {
+      open.completeExceptionally(reason);
+    }
+  }
+
+  /// As [#interrupt], if nobody wants the error.
+  public void cancel() {
+    isCancelled = true;
+    CompletableFuture<?> open = step;
+    if (open != null) {
+      open.cancel(false);
+    }
+  }
+
+  private void decide(Failure failure, Throwable cause) {
+    Kind kind = kind();
+    if (failure == Failure.LOST && lost == null && (leg == null || !leg.call().has(Trait.QUERY))) {
+      lost = cause;
+    }
+    InetSocketAddress next = null;
+    boolean hasNext;
+    if (cause instanceof AttemptRefusedException) {
+      lost = null;
+      hasNext = ++refusals <= IMMEDIATE_ATTEMPTS;
+    } else {
+      next = nextReceiver(failure, kind);
+      hasNext = next != null;
+    }
+    Runnable fallback = hasNext ? null : fallback();
+    var now = new Situation(kind, isFirst(), hasNext, fallback != null, hold.hasTimeLeft());
+
+    switch (RetryPolicy.after(failure, now)) {
+      case TRY_NEXT -> {
+        if (cause instanceof AttemptRefusedException refusal) {
+          attempt = router.attempts().after(refusal);
+          startOver();
+        } else {
+          send(requireNonNull(leg), requireNonNull(next));
+        }
+      }
+      case FALL_BACK -> requireNonNull(fallback).run();
+      case WAIT -> {
+        if (cause instanceof AttemptRefusedException refusal) {
+          attempt = router.attempts().after(refusal);
+          pause(this::startOver);
+        } else {
+          pause(this::nextRound);
+        }
+      }
+      case ASK -> {
+        attempt = requireNonNull(attempt).inquiry();
+        if (refusals == 0) {
+          hold.extendTo(MIN_INQUIRY);
+        }
+        startOver();
+      }
+      case RETURN -> {
+        hold.leave();
+        request.returnToSender(lost != null ? lost : forSender(failure, cause));
+      }
+      case FAIL -> fail(forClient(failure, cause));
+    }
+  }
+
+  private void follow(Redirect redirect) {
+    Destination destination = redirect.destination();
+    if (attempt != null && destination instanceof Destination.Datacenter) {
+      decide(Failure.REFUSED_ATTEMPT, new AttemptRefusedException(TermPosition.NONE));
+      return;
+    }
+    try {
+      RoutedCall call = request.callTo(destination);
+      leg = new Leg(redirect, call, receivers(destination, call));
+      if (!wasSent && !(destination instanceof Destination.Leader)) {
+        router.rateLimiter().admit();
+      }
+    } catch (RuntimeException refused) {
+      leg = null;
+      fail(refused);
+      return;
+    }
+    decide(Failure.NOT_HERE, redirect);
+  }
+
+  private Receivers receivers(Destination destination, RoutedCall call) {
+    return switch (destination) {
+      case Destination.Datacenter(String name) -> new ServerSearch(router, name, call, hold);
+      case Destination.AnyServer() when request.role() == Role.FIRST ->
+          new ServerSearch(router, router.datacenter(), call, hold);
+      case Destination.Leader() when request.role() != Role.LAST ->
+          new Receivers.Leader(router.leadership());
+      default -> () -> null;
+    };
+  }
+
+  private void send(Leg way, InetSocketAddress receiver) {
+    RoutedCall call = way.call();
+    Kind kind = kind();
+    Invariant.check(
+        lost == null || kind == Kind.REPEATABLE || kind == Kind.INQUIRY,
+        "a write is sent again although it may have had an effect");
+    Duration timeout = request.deadline().limit(call.timeout(), router.nanos());
+    var hop = new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent);
+    wasSent = true;
+    CompletableFuture<Answer> answer = AsyncErrors.attempt(() -> call.transport().send(hop));
+    if (call.has(Trait.QUERY)) {
+      router.endWithLeadership(receiver, call.has(Trait.BLOCKS), answer);
+    } else if (kind == Kind.ATTEMPT) {
+      router.attempts().endWithTerm(requireNonNull(attempt), answer);
+    }
+    way.receivers().sent(answer);
+    await(answer, it -> answered(way, it));
+  }
+
+  private void answered(Leg way, Answer answer) {
+    if (kind() != Kind.REPEATABLE && way.destination() instanceof Destination.AnyServer) {
+      router.countWrite();
+    }
+    if (way.receivers().accepts(answer)) {
+      deliver(answer);
+    } else {
+      decide(Failure.NOT_HERE, way.redirect());
+    }
+  }
+
+  private void deliver(Answer answer) {
+    hold.leave();
+    if (kind() == Kind.INQUIRY) {
+      lost = null; // a server answers an inquiry only with the outcome, or with a refusal
+    }
+    try {
+      answer.delivery().run();
+    } catch (AttemptRefusedException refusal) {
+      decide(Failure.REFUSED_ATTEMPT, refusal);
+    } catch (RuntimeException reported) {
+      request.fail(lost != null ? lost : reported);
+    }
+  }
+
+  private void callFailed(Throwable cause) {
+    if (cause instanceof ApiException error) {
+      decide(error.kind() == ErrorKind.UNKNOWN_OUTCOME ? Failure.LOST : Failure.ERROR, error);
+      return;
+    }
+    RpcException failure = RpcErrors.ofCall(cause);
+    requireNonNull(leg).receivers().failed(failure);
+    String text = String.valueOf(failure.getMessage());
+    switch (failure.reason()) {
+      case UNREACHABLE, NO_LEADER -> decide(Failure.NOT_HERE, failure);
+      case LOST -> decide(Failure.LOST, OutageException.lost(text, failure));
+      case REFUSED -> decide(Failure.ERROR, new ApiException(ErrorKind.REFUSED, text, failure));
+    }
+  }
+
+  private void pause(Runnable then) {
+    CompletableFuture<Void> pause = hold.pause(leg == null ? null : leg.destination());
+    await(pause, _ -> then.run());
+  }
+
+  private <T> void await(CompletableFuture<T> started, Consumer<T> then) {
+    step = started;
+    Throwable reason = interruption;
+    if (isCancelled) {
+      started.cancel(false);
+    } else if (reason != null) {
+      started.completeExceptionally(reason);
+    }
+    AsyncErrors.whenDone(
+        started,
+        (value, failure) -> {
+          step = null;
+          if (failure == null) {
+            then.accept(value);
+          } else if (isCancelled) {
+            hold.leave();
+          } else if (failure.equals(interruption)) {
+            fail(failure);
+          } else {
+            callFailed(AsyncErrors.cause(failure));
+          }
+        });
+  }
+
+  /// Begins another round after a pause. A server that may now answer tries that first.
+  private void nextRound() {
+    Destination destination = leg == null ? null : leg.destination();
+    boolean mayAnswer =
+        destination == null
+            || (destination instanceof Destination.Leader && router.leads())
+            || (destination instanceof Destination.AnyServer && router.isServer());
+    if (mayAnswer) {
+      runHere(false);
+    } else {
+      decide(Failure.NOT_HERE, requireNonNull(leg).redirect());
+    }
+  }
+
+  /// Begins the way of a new attempt, or of an inquiry, which a server answers itself.
+  private void startOver() {
+    if (leg == null || router.isServer()) {
+      runHere(false);
+    } else {
+      leg = new Leg(leg.redirect(), leg.call(), receivers(leg.destination(), leg.call()));
+      decide(Failure.NOT_HERE, leg.redirect());
+    }
+  }
+
+  private void runHere(boolean readsHere) {
+    hold.leave();
+    leg = null;
+    request.runHere(attempt, readsHere);
+  }
+
+  private void fail(Throwable failure) {
+    hold.leave();
+    if (leg != null && !(leg.destination() instanceof Destination.Leader)) {
+      router.rateLimiter().countFailure();
+    }
+    request.fail(lost != null ? lost : failure);
+  }
+
+  private Failure failureHere(Throwable cause) {
+    if (cause instanceof AttemptRefusedException) {
+      return Failure.REFUSED_ATTEMPT;
+    }
+    if (kind() == Kind.INQUIRY) {
+      return NoOutcomeException.isFinal(cause) ? Failure.ERROR : Failure.NOT_HERE;
+    }
+    return switch (LogErrors.translate(cause).kind()) {
+      case NO_LEADER -> Failure.NO_LEADER;
+      case UNKNOWN_OUTCOME -> Failure.LOST;
+      default -> Failure.ERROR;
+    };
+  }
+
+  private Kind kind() {
+    if (attempt != null) {
+      return attempt.isInquiry() ? Kind.INQUIRY : Kind.ATTEMPT;
+    }
+    boolean isRepeatable =
+        leg != null && (leg.call().has(Trait.QUERY) || leg.call().has(Trait.IDEMPOTENT));
+    return isRepeatable ? Kind.REPEATABLE : Kind.WRITE;
+  }
+
+  private boolean isFirst() {
+    return (leg != null && leg.destination() instanceof Destination.Datacenter)
+        || request.role() == Role.FIRST;
+  }
+
+  /// Asks the receivers only if the answer can matter, because they take that for a try.
+  private @Nullable InetSocketAddress nextReceiver(Failure failure, Kind kind) {
+    boolean matters =
+        failure == Failure.NOT_HERE
+            || (failure == Failure.LOST && (kind == Kind.REPEATABLE || kind == Kind.INQUIRY));
+    return matters && leg != null && !request.deadline().hasPassed(router.nanos())
+        ? leg.receivers().next()
+        : null;
+  }
+
+  private @Nullable Runnable fallback() {
+    Answer stale = leg == null ? null : leg.receivers().fallback();
+    if (stale != null) {
+      return () -> deliver(stale);
+    }
+    return leg != null && leg.redirect().motive() == Motive.PREFERRED && request.role() != Role.LAST
+        ? () -> runHere(true)
+        : null;
+  }
+
+  private Throwable forClient(Failure failure, Throwable cause) {
+    if (failure == Failure.REFUSED_ATTEMPT) {
+      return OutageException.noLeader();
+    }
+    return leg == null || failure == Failure.ERROR
+        ? cause
+        : leg.redirect().otherwise().orElseGet(leg.receivers()::unanswered);
+  }
+
+  private Throwable forSender(Failure failure, Throwable cause) {
+    return leg == null || failure == Failure.REFUSED_ATTEMPT
+        ? cause
+        : new ApiException(ErrorKind.NO_LEADER, "this server is not the leader");
+  }
+}

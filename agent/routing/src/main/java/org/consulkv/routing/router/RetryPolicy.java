@@ -1,0 +1,111 @@
+package org.consulkv.routing.router;
+
+/// **What happens after a failure.** The one decision of the [RetryLoop], for relayed requests and
+/// remote operations alike (ADR 0710). The first row that matches applies:
+///
+/// | failure | request | agent | if | decision |
+/// | --- | --- | --- | --- | --- |
+/// | any | inquiry | later | | `RETURN` |
+/// | `ERROR` | | | | `FAIL` |
+/// | `NO_LEADER` | | first | | `FAIL` |
+/// | `NO_LEADER` | | later | | `RETURN` |
+/// | `LOST` | write | | | `FAIL` |
+/// | `LOST` | attempt | first | | `ASK` |
+/// | `LOST` | attempt | later | | `RETURN` |
+/// | `REFUSED_ATTEMPT` | | later | | `RETURN` |
+/// | all others | | | a try is left in this round | `TRY_NEXT` |
+/// | | | | there is a fallback | `FALL_BACK` |
+/// | | | later | | `RETURN` |
+/// | | | first | time is left | `WAIT` |
+/// | | | first | | `FAIL` |
+///
+/// **How often a request is sent.** Only the first agent waits, and only for `rpc_hold_timeout`.
+/// Between two pauses it sends the request to each server at most once for each attempt or inquiry.
+/// A later agent passes it on at most once.
+///
+/// **At most one try of a write has an effect.** After `LOST`, no row sends a write again. It is
+/// asked about instead, and only `REFUSED_ATTEMPT`, which proves that the attempt had no effect and
+/// never will, leads to another attempt (ADR 0860).
+final class RetryPolicy {
+  private RetryPolicy() {}
+
+  /// How a try has ended: a pass through this agent's gateway, or one call to another agent.
+  enum Failure {
+    /// No effect, and another agent or a later try may do better: the receiver is not the leader,
+    /// cannot be reached, has only a stale answer, or does not know the outcome of an inquiry yet.
+    NOT_HERE,
+    /// No effect, and this server has waited for a leader already, at the read barrier.
+    NO_LEADER,
+    /// No answer, so it may have had an effect.
+    LOST,
+    /// The attempt had no effect, because its term is over or the write is not retryable.
+    REFUSED_ATTEMPT,
+    /// An error that another try would have too.
+    ERROR
+  }
+
+  /// What a second try could do.
+  enum Kind {
+    /// No harm: a query, or an idempotent write.
+    REPEATABLE,
+    /// It could apply the write twice.
+    WRITE,
+    /// The same, but the write has an ID by which it can be asked about.
+    ATTEMPT,
+    /// No harm: the question of what became of an attempt.
+    INQUIRY
+  }
+
+  enum Decision {
+    /// Try at once: the next server of this round, or a new attempt in place of a refused one.
+    TRY_NEXT,
+    /// Use the second-best answer: a stale one, or that of this degraded server.
+    FALL_BACK,
+    /// Pause until a leader is ready or a short time has passed, and begin another round.
+    WAIT,
+    /// Send an inquiry in place of the attempt.
+    ASK,
+    /// Give the failure to the agent that has sent the request, which decides by this table too.
+    RETURN,
+    /// Answer with an error. Once a write was lost, that is "the outcome is unknown".
+    FAIL
+  }
+
+  /// @param isFirst whether this agent is the one that waits: the client has called it, or it sends
+  ///   the request to another datacenter, whose servers the agents before it do not know
+  /// @param hasNext whether a try is left in this round
+  /// @param hasTimeLeft whether neither `rpc_hold_timeout` nor the deadline has passed
+  record Situation(
+      Kind kind, boolean isFirst, boolean hasNext, boolean hasFallback, boolean hasTimeLeft) {}
+
+  static Decision after(Failure failure, Situation now) {
+    if (now.kind() == Kind.INQUIRY && !now.isFirst()) {
+      return Decision.RETURN;
+    }
+    return switch (failure) {
+      case ERROR -> Decision.FAIL;
+      case NO_LEADER -> now.isFirst() ? Decision.FAIL : Decision.RETURN;
+      case LOST ->
+          switch (now.kind()) {
+            case WRITE -> Decision.FAIL;
+            case ATTEMPT -> now.isFirst() ? Decision.ASK : Decision.RETURN;
+            case REPEATABLE, INQUIRY -> withoutHarm(now);
+          };
+      case REFUSED_ATTEMPT -> now.isFirst() ? withoutHarm(now) : Decision.RETURN;
+      case NOT_HERE -> withoutHarm(now);
+    };
+  }
+
+  private static Decision withoutHarm(Situation now) {
+    if (now.hasNext()) {
+      return Decision.TRY_NEXT;
+    }
+    if (now.hasFallback()) {
+      return Decision.FALL_BACK;
+    }
+    if (!now.isFirst()) {
+      return Decision.RETURN;
+    }
+    return now.hasTimeLeft() ? Decision.WAIT : Decision.FAIL;
+  }
+}
