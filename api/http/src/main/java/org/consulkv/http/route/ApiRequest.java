@@ -329,10 +329,7 @@ public final class ApiRequest implements Admission {
   }
 
   private Charge charge() {
-    Placement placement = required().placement();
-    return placement == Placement.AGENT || route.has(Route.Trait.FOR_OPERATORS)
-        ? Charge.exempt()
-        : Charge.limited(route.path(), isWrite() && placement != Placement.HEALTHY_SERVER);
+    return route.charge(required(), isWrite());
   }
 
   @Override

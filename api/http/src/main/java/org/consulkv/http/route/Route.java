@@ -8,6 +8,7 @@ import java.util.Set;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.schema.Schema;
+import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.Metrics.Sample;
@@ -299,6 +300,13 @@ public final class Route {
   /// The path; if it ends with a slash, a prefix.
   public String path() {
     return path;
+  }
+
+  /// The limit of requests spares those about the agent itself, and those of operators.
+  Charge charge(Method method, boolean isWrite) {
+    return method.placement() == Placement.AGENT || has(Trait.FOR_OPERATORS)
+        ? Charge.exempt()
+        : Charge.limited(path(), isWrite && method.placement() != Placement.HEALTHY_SERVER);
   }
 
   public boolean has(Trait trait) {
