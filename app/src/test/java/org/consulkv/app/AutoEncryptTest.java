@@ -27,8 +27,8 @@ import org.consulkv.cli.client.Token;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.SystemClock;
-import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.routing.tls.AutoEncryptCalls;
@@ -174,14 +174,15 @@ class AutoEncryptTest {
   @Test
   void permitsNothingElseWithoutATrustedCertificate() throws Exception {
     for (String method : List.of("api", "dns.lookup", "catalog.view", "cluster.report")) {
-      assertThat(call(method, Bytes.EMPTY)).isEqualTo(CallerRole.CERTIFICATE_REQUIRED);
+      assertThat(call(method, Bytes.EMPTY))
+          .isEqualTo(RpcException.Detail.CERTIFICATE_REQUIRED.phrase());
       assertThat(call(method, Bytes.EMPTY, keys("forged/server")))
-          .isEqualTo(CallerRole.CERTIFICATE_REQUIRED);
+          .isEqualTo(RpcException.Detail.CERTIFICATE_REQUIRED.phrase());
     }
     Optional<RpcTls> tls = tls();
     try (var rpc = RpcConnections.start("test", () -> tls, LIMITS)) {
       assertThatThrownBy(() -> rpc.exchange(address(), "api.stream", InputStream.nullInputStream()))
-          .hasMessage(CallerRole.CERTIFICATE_REQUIRED);
+          .hasMessage(RpcException.Detail.CERTIFICATE_REQUIRED.phrase());
     }
   }
 
@@ -244,7 +245,7 @@ class AutoEncryptTest {
       assertThat(rpc.call(address(), "api", Bytes.EMPTY, TIMEOUT))
           .failsWithin(TIMEOUT)
           .withThrowableThat()
-          .withMessageEndingWith(CallerRole.CERTIFICATE_REQUIRED);
+          .withMessageEndingWith(RpcException.Detail.CERTIFICATE_REQUIRED.phrase());
     }
   }
 

@@ -69,6 +69,14 @@ class ErrorHeadersTest {
   }
 
   @Test
+  void aClientAgentTellsAMissingServerFromARefusal() throws IOException {
+    try (var agents = new ForwardingCluster();
+        RawClient client = agents.toClientAgent()) {
+      assertThat(send(client, "PUT /v1/kv/a?dc=unknown", "", "")).isEqualTo("500 no-server none");
+    }
+  }
+
+  @Test
   void doesNotGuessTheKindOfAnOlderServersError() {
     assertThat(Response.relayed(500, new byte[0]).lines()).isEmpty();
   }

@@ -93,7 +93,7 @@ final class Frame {
 
   static RpcException failure(ByteBuf frame) {
     Reason reason = reason(frame.readByte());
-    return new RpcException(
+    return RpcException.received(
         reason, frame.readCharSequence(frame.readableBytes(), UTF_8).toString());
   }
 

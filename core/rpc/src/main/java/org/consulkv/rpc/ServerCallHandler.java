@@ -195,7 +195,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   /// The error for a call that the caller's role does not permit. Another server may accept it.
   static RpcException refusal(CallerRole caller) {
     return caller == CallerRole.ANONYMOUS
-        ? new RpcException(Reason.UNREACHABLE, CallerRole.CERTIFICATE_REQUIRED)
+        ? new RpcException(RpcException.Detail.CERTIFICATE_REQUIRED, "")
         : RpcMethods.missing(", or it requires the certificate of a server");
   }
 

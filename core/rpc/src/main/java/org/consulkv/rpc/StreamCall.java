@@ -139,7 +139,7 @@ final class StreamCall extends InputStream {
       byte type = in.readByte();
       if (type == Frame.FAILURE) {
         Reason reason = Frame.reason(in.readByte());
-        throw new RpcException(reason, new String(in.readNBytes(length - 2), UTF_8));
+        throw RpcException.received(reason, new String(in.readNBytes(length - 2), UTF_8));
       }
       ended = type == Frame.END;
       remaining = length - 1;

@@ -29,7 +29,6 @@ import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.acl.AgentTokens;
@@ -179,8 +178,8 @@ public final class AutoEncryptClient {
     }
 
     private void renewIfRefused(@Nullable Throwable failure) {
-      if (failure instanceof RpcException
-          && String.valueOf(failure.getMessage()).endsWith(CallerRole.CERTIFICATE_REQUIRED)) {
+      if (failure instanceof RpcException call
+          && call.has(RpcException.Detail.CERTIFICATE_REQUIRED)) {
         renewal.renew();
       }
     }

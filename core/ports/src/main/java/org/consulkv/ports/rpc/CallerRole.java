@@ -8,9 +8,5 @@ public enum CallerRole {
   /// A client agent, or a server of another datacenter.
   AGENT,
   /// A server of this datacenter. Without `verify_incoming`, every caller has this role.
-  SERVER;
-
-  /// Why the call of an anonymous caller is refused. Client agents request a new certificate when
-  /// they receive this text, so it must not change.
-  public static final String CERTIFICATE_REQUIRED = "a trusted client certificate is required";
+  SERVER
 }

@@ -1,6 +1,8 @@
 package org.consulkv.ports.rpc;
 
 import java.net.ConnectException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Why a call to another agent failed.
@@ -17,16 +19,65 @@ public final class RpcException extends RuntimeException {
     LOST
   }
 
+  /// A cause of [Reason#UNREACHABLE] that callers react to. Release 2.1 takes a new reason for an
+  /// unknown outcome, so on the wire the phrase at the start of the message is the code. It must
+  /// not change, and only [RpcException#received] reads it.
+  public enum Detail {
+    /// The method does not exist, or not yet.
+    MISSING_METHOD("unknown method: the agent is starting, or runs another release"),
+    /// The caller is anonymous. A client agent then requests a new certificate.
+    CERTIFICATE_REQUIRED("a trusted client certificate is required");
+
+    private final String phrase;
+
+    Detail(String phrase) {
+      this.phrase = phrase;
+    }
+
+    public String phrase() {
+      return phrase;
+    }
+  }
+
+  private static final int MAX_CAUSES = 16;
+
   private final Reason reason;
+  private final @Nullable Detail detail;
 
   public RpcException(Reason reason, String message) {
     super(message);
     this.reason = reason;
+    detail = null;
   }
 
   public RpcException(Reason reason, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.reason = reason;
+    detail = null;
+  }
+
+  /// @param explanation is appended to the phrase
+  public RpcException(Detail detail, String explanation) {
+    super(detail.phrase + explanation);
+    reason = Reason.UNREACHABLE;
+    this.detail = detail;
+  }
+
+  /// Decodes the error that another agent has sent.
+  public static RpcException received(Reason reason, String message) {
+    for (Detail detail : Detail.values()) {
+      if (reason == Reason.UNREACHABLE && message.startsWith(detail.phrase)) {
+        return new RpcException(detail, message.substring(detail.phrase.length()));
+      }
+    }
+    return new RpcException(reason, message);
+  }
+
+  /// Whether this error, or one that has caused it, has this detail.
+  public boolean has(Detail expected) {
+    return Stream.<Throwable>iterate(this, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(cause -> cause instanceof RpcException call && call.detail == expected);
   }
 
   public Reason reason() {

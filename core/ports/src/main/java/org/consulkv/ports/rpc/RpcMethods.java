@@ -20,9 +20,6 @@ public final class RpcMethods {
   /// The longest request of a method that states no limit. Such requests need no budget.
   public static final int SHORT_REQUEST_BYTES = 16 * 1024;
 
-  private static final String MISSING =
-      "unknown method: the agent is starting, or runs another release";
-
   private final Map<String, RpcHandler> handlers;
   private final Map<String, RpcStreamHandler> streams;
   private final Map<String, Admission> admissions;
@@ -202,13 +199,12 @@ public final class RpcMethods {
   ///
   /// @param detail is appended to the message, which reaches operators and so names no method
   public static RpcException missing(String detail) {
-    return new RpcException(RpcException.Reason.UNREACHABLE, MISSING + detail);
+    return new RpcException(RpcException.Detail.MISSING_METHOD, detail);
   }
 
-  /// Whether a call has failed with the error of [#missing]. The protocol has no reason for it, so
-  /// only its text shows that.
+  /// Whether a call has failed with the error of [#missing].
   public static boolean isMissing(RpcException failure) {
-    return String.valueOf(failure.getMessage()).contains(MISSING);
+    return failure.has(RpcException.Detail.MISSING_METHOD);
   }
 
   /// The names of all methods, sorted.

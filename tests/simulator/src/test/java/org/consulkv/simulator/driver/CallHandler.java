@@ -67,7 +67,7 @@ final class CallHandler {
             reply(() ->
                 caller.replied(
                     null,
-                    new RpcException(refusal.reason(), String.valueOf(refusal.getMessage()))));
+                    RpcException.received(refusal.reason(), String.valueOf(refusal.getMessage()))));
           } else if (!answer.isCancelled()) {
             AsyncErrors.report(AsyncErrors.cause(failure));
           }
