@@ -29,6 +29,14 @@ final class LightLoad implements Scenario {
   /// Requests of each kind without pauses before those, for an agent that has run for long.
   private static final int EARLIER_REQUESTS = Integer.getInteger("earlier", 0);
 
+  /// The writes of an agent that is otherwise silent. Its knowledge of the cluster ages meanwhile.
+  private static final int RARE_WRITES = Integer.getInteger("rare", 15);
+
+  private static final Duration RARE_INTERVAL = Duration.ofSeconds(5);
+
+  /// Time for the cluster of the previous turn to finish replicating its write.
+  private static final Duration SETTLING = Duration.ofMillis(200);
+
   private static final int REQUESTS_PER_TURN = 5;
   private static final String WATCHED = "bench/watched";
 
@@ -113,11 +121,28 @@ final class LightLoad implements Scenario {
           turns.pass();
         }
       }
+      if (RARE_WRITES > 0) {
+        nanos.put(
+            ": write through the agent every 5 s",
+            rarely(() -> time(atAgent, put.with(System.nanoTime())), turns));
+      }
       turns.pass(); // The others finish before this cluster is inspected and stopped.
       var rows = new LinkedHashMap<String, Measurement>();
       nanos.forEach((name, all) -> rows.put(name, quantiles(all)));
       return rows;
     }
+  }
+
+  /// Returns the latencies of requests with long pauses, which the compared clusters share.
+  private static List<Long> rarely(Request request, Turns turns) throws IOException {
+    var nanos = new ArrayList<Long>();
+    while (nanos.size() < RARE_WRITES) {
+      long dueNanos = System.nanoTime() + RARE_INTERVAL.toNanos();
+      turns.pass();
+      sleepUntil(Math.max(dueNanos, System.nanoTime() + SETTLING.toNanos()));
+      nanos.add(request.time());
+    }
+    return nanos;
   }
 
   private static long time(Client client, ByteBuffer request) throws IOException {
