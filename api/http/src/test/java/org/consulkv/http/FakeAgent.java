@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.release.Release;
 import org.consulkv.cache.view.CachePolicy;
@@ -87,9 +88,12 @@ final class FakeAgent implements Agent {
   private final Views views;
   private final Registrations registrations;
 
-  /// Those that `META-INF/services` lists in the test resources of the module whose tests run.
+  /// Those that `META-INF/services` lists in the test resources of the module whose tests run. A
+  /// test may add routes with another one, before its first request.
   private final List<Extension> extensions =
-      ServiceLoader.load(Extension.class).stream().map(ServiceLoader.Provider::get).toList();
+      ServiceLoader.load(Extension.class).stream()
+          .map(ServiceLoader.Provider::get)
+          .collect(Collectors.toCollection(CopyOnWriteArrayList::new));
 
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
   private final AtomicLong lamportTime = new AtomicLong(1);

@@ -58,7 +58,7 @@ final class ForwardingCluster implements AutoCloseable {
     client = start("client", Optional.empty(), Leadership.NONE, settings);
   }
 
-  private static Server follower(DirectLog<Outcome> log, SystemTimers timers, AclSettings acl) {
+  static Server follower(DirectLog<Outcome> log, SystemTimers timers, AclSettings acl) {
     var empty = new Store();
     var _ =
         empty.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(StateVersion.latest()))));

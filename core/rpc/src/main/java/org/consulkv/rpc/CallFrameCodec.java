@@ -44,6 +44,7 @@ final class CallFrameCodec extends ChannelDuplexHandler {
             context.fireChannelRead(
                 new CallMessage.Request(call, Frame.method(frame), Frame.content(frame)));
         case Frame.CANCEL -> context.fireChannelRead(new CallMessage.Cancel(call));
+        case Frame.ABANDON -> context.fireChannelRead(new CallMessage.Abandon(call));
         case Frame.PING -> pong(context, call);
         default -> LOG.atDebug().addKeyValue("type", type).log("ignored a frame of unknown type");
       }

@@ -23,6 +23,9 @@ public final class CallMessage {
   /// The call gets no response.
   public record Cancel(long call) implements Inbound {}
 
+  /// The client of the call has left, but its agent still waits for the response.
+  public record Abandon(long call) implements Inbound {}
+
   public record Response(long call, Bytes content) implements Outbound {}
 
   public record Failure(long call, RpcException error) implements Outbound {}

@@ -37,6 +37,10 @@ final class Frame {
   /// others.
   static final byte STOPPING = 8;
 
+  /// The client of a call has left. Unlike after [#CANCEL], the call is still answered. Release 2.1
+  /// ignores this frame, as every release does with types that it does not know.
+  static final byte ABANDON = 9;
+
   /// Maximum content of a stream frame.
   static final int CHUNK = 64 << 10;
 

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.rpc.Abandonable;
 import org.jspecify.annotations.Nullable;
 
 /// A call whose response has not been written yet.
@@ -30,6 +31,10 @@ final class OpenCall {
                 action.accept(bytes, failure);
               }
             });
+  }
+
+  void abandon() {
+    Abandonable.abandon(answer);
   }
 
   /// Suppresses the action, even if the answer cannot be cancelled.

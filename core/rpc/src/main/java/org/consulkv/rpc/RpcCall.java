@@ -6,15 +6,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /// A call and the future of its response.
 ///
-/// Threading: the future is thread-safe; the other fields are confined to the event loop of the
-/// connection.
-final class RpcCall extends CompletableFuture<Bytes> {
+/// Threading: the future and [#abandon] are thread-safe; the rest is confined to the event loop of
+/// the connection.
+final class RpcCall extends CompletableFuture<Bytes> implements Abandonable {
   private final InetSocketAddress to;
   private final String method;
   private final Bytes request;
@@ -23,6 +24,11 @@ final class RpcCall extends CompletableFuture<Bytes> {
 
   /// Number of the call on its connection.
   private long id;
+
+  /// Null until a connection has taken the call.
+  private volatile @Nullable RpcConnection connection;
+
+  private boolean isAbandoned;
 
   RpcCall(InetSocketAddress to, String method, Bytes request, Duration limit) {
     this.limit = limit;
@@ -45,6 +51,26 @@ final class RpcCall extends CompletableFuture<Bytes> {
 
   long id() {
     return id;
+  }
+
+  void assignTo(RpcConnection carrier) {
+    connection = carrier;
+  }
+
+  @Override
+  public void abandon() {
+    RpcConnection carrier = connection;
+    if (carrier != null && !isDone()) {
+      carrier.abandon(this);
+    }
+  }
+
+  boolean isAbandoned() {
+    return isAbandoned;
+  }
+
+  void markAbandoned() {
+    isAbandoned = true;
   }
 
   void start(long number, Future<?> timer) {

@@ -127,11 +127,27 @@ final class RpcConnection {
   }
 
   void send(RpcCall call) {
+    call.assignTo(this);
     try {
       loop.execute(() -> start(call));
     } catch (RejectedExecutionException stopping) {
       call.fail(Reason.UNREACHABLE, "this agent is stopping");
     }
+  }
+
+  /// Reports that the client of a call has left. If the call still waits for the connection, the
+  /// report follows its request.
+  void abandon(RpcCall call) {
+    run(() -> {
+      if (call.isAbandoned() || !calls.containsKey(call.id())) {
+        return;
+      }
+      call.markAbandoned();
+      if (ready && channel != null) {
+        writeAbandon(channel, call);
+        channel.flush();
+      }
+    });
   }
 
   void close(String reason) {
@@ -280,6 +296,13 @@ final class RpcConnection {
                 call.fail(Reason.UNREACHABLE, error);
               }
             });
+    if (call.isAbandoned()) {
+      writeAbandon(open, call);
+    }
+  }
+
+  private static void writeAbandon(Channel open, RpcCall call) {
+    var _ = open.write(Frame.empty(open.alloc(), Frame.ABANDON, call.id()), open.voidPromise());
   }
 
   private void timedOut(RpcCall call) {

@@ -57,7 +57,11 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   static final int MAX_QUEUED = 256;
 
   /// @param memoryBytes counted until the call ends
-  private record Request(String method, Bytes content, long memoryBytes) {}
+  private record Request(String method, Bytes content, long memoryBytes, boolean isAbandoned) {
+    Request abandoned() {
+      return new Request(method, content, memoryBytes, true);
+    }
+  }
 
   private final RpcMethods methods;
   private final RpcLimits limits;
@@ -129,6 +133,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
         release(queued.remove(call));
         stopIfAnonymousAndDone(context);
       }
+      case CallMessage.Abandon(long call) -> abandon(call);
       case CallMessage.TooLong(long call, String method, long limitBytes) -> {
         fail(
             context,
@@ -139,6 +144,15 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                 : refusal(caller));
         stopIfAnonymousAndDone(context);
       }
+    }
+  }
+
+  private void abandon(long call) {
+    OpenCall started = open.get(call);
+    if (started != null) {
+      started.abandon();
+    } else {
+      queued.computeIfPresent(call, (_, request) -> request.abandoned());
     }
   }
 
@@ -172,7 +186,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       // The request is held in its encoded and its decoded form. Raft has limits of its own.
       boolean counts = methods.permits(CallerRole.AGENT, method) && !isProvenServer();
       long bytes = counts ? CALL_BYTES + 2L * request.length() : 0;
-      admit(context, call, new Request(method, request, bytes));
+      admit(context, call, new Request(method, request, bytes, false));
     } else {
       if (caller == CallerRole.AGENT && !refusalLogged && methods.handler(method).isPresent()) {
         refusalLogged = true;
@@ -326,6 +340,9 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     }
     var started = new OpenCall(answer);
     open.put(call, started);
+    if (request.isAbandoned()) {
+      started.abandon();
+    }
     started.whenAnswered((bytes, failure) -> {
       allowance.end(); // first, so that the response does not count twice
       if (bytes == null) {

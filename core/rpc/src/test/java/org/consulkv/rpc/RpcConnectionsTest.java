@@ -19,17 +19,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RpcConnectionsTest {
   private static final Duration TIMEOUT = Duration.ofMillis(300);
@@ -139,6 +143,23 @@ class RpcConnectionsTest {
     CompletableFuture<Bytes> answer = held.get(20, SECONDS);
     waiting.cancel(false);
     Await.until(answer::isCancelled);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void stillReceivesTheResponseToAnAbandonedCall(boolean isConnected) throws Exception {
+    var running = new RunningCall();
+    methods.on("write", _ -> running);
+    if (isConnected) {
+      call("echo", "").get(20, SECONDS);
+    }
+    CompletableFuture<Bytes> waiting = call("write", "");
+
+    Abandonable.abandon(waiting);
+
+    Await.until(running::isAbandoned);
+    running.complete(Bytes.utf8("written"));
+    assertThat(waiting.get(20, SECONDS).toUtf8()).isEqualTo("written");
   }
 
   @Test

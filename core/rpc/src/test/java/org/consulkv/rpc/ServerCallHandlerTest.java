@@ -31,6 +31,8 @@ import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RunningCall;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -232,6 +234,32 @@ class ServerCallHandlerTest {
 
     assertThat(loops).containsExactly(Optional.of(connection.eventLoop()).filter(_ -> offered));
     assertThat(RpcServer.loopOfCallingServer()).isEmpty();
+    connection.finishAndReleaseAll();
+  }
+
+  @Test
+  void abandonsACallThatWasStillQueued() {
+    List<RunningCall> started = new ArrayList<>();
+    RpcHandler write =
+        _ -> {
+          started.add(new RunningCall());
+          return started.getLast();
+        };
+    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(CallerRole.AGENT, write));
+    connection.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    connection.writeInbound(call(1, "").skipBytes(Integer.BYTES));
+    connection.writeInbound(call(2, "").skipBytes(Integer.BYTES));
+    connection.writeInbound(
+        Frame.empty(connection.alloc(), Frame.ABANDON, 1).skipBytes(Integer.BYTES));
+    assertThat(started).isEmpty();
+
+    connection.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+    Await.until(() -> {
+      connection.runPendingTasks();
+      return started.size() == 2;
+    });
+
+    assertThat(started).extracting(RunningCall::isAbandoned).containsExactly(true, false);
     connection.finishAndReleaseAll();
   }
 

@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
+import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.RetryPolicy.Failure;
 import org.consulkv.routing.router.RetryPolicy.Kind;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///   suggest that nothing was changed. Only the answer to an inquiry lifts that.
 ///
 /// Threading: one step at a time, on the threads of the front end, the network and timers.
-/// [#interrupt] and [#cancel] are thread-safe.
+/// [#interrupt], [#cancel] and [#abandon] are thread-safe.
 public final class RetryLoop {
   /// After an election, one refusal is normal. Many mean that the servers disagree about the term.
   private static final int IMMEDIATE_ATTEMPTS = 2;
@@ -73,6 +75,11 @@ public final class RetryLoop {
 
   private volatile @Nullable Throwable interruption;
   private volatile boolean isCancelled;
+
+  /// The call in progress, as its transport has returned it.
+  private volatile @Nullable Future<?> lastCall;
+
+  private volatile boolean isAbandoned;
 
   /// The way of the request from a redirect on.
   private record Leg(Redirect redirect, RoutedCall call, Receivers receivers) {
@@ -117,6 +124,20 @@ public final class RetryLoop {
     CompletableFuture<?> open = step;
     if (open != null) {
       open.cancel(false);
+    }
+  }
+
+  /// Reports to the receivers of the present call and of all later ones that the client has left.
+  /// The request continues.
+  public void abandon() {
+    isAbandoned = true;
+    Abandonable.abandon(lastCall);
+  }
+
+  private void sent(Future<?> call) {
+    lastCall = call;
+    if (isAbandoned) {
+      Abandonable.abandon(call);
     }
   }
 
@@ -208,7 +229,8 @@ public final class RetryLoop {
         lost == null || kind == Kind.REPEATABLE || kind == Kind.INQUIRY,
         "a write is sent again although it may have had an effect");
     Duration timeout = request.deadline().limit(call.timeout(), router.nanos());
-    var hop = new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent);
+    var hop =
+        new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, this::sent);
     wasSent = true;
     CompletableFuture<Answer> answer = AsyncErrors.attempt(() -> call.transport().send(hop));
     if (call.has(Trait.QUERY)) {
@@ -277,6 +299,7 @@ public final class RetryLoop {
         started,
         (value, failure) -> {
           step = null;
+          lastCall = null;
           if (failure == null) {
             then.accept(value);
           } else if (isCancelled) {

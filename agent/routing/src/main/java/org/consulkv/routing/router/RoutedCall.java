@@ -4,6 +4,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
@@ -41,15 +43,18 @@ public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transpor
   /// @param timeout also the deadline for that agent
   /// @param attempt null for an ordinary request
   /// @param isRepetition whether the request was sent before, so that a query may wait less
+  /// @param onSent receives the future of the transport, through which the loop abandons the call
   public record Hop(
       RpcClient rpc,
       InetSocketAddress receiver,
       Duration timeout,
       @Nullable WriteAttempt attempt,
-      boolean isRepetition) {
+      boolean isRepetition,
+      Consumer<Future<?>> onSent) {
     public CompletableFuture<Answer> call(
         String method, Bytes request, Function<Bytes, Answer> decoder) {
       CompletableFuture<Bytes> reply = rpc.call(receiver, method, request, timeout);
+      onSent.accept(reply);
       return AsyncErrors.cancelling(reply, reply.thenApply(decoder));
     }
   }

@@ -168,7 +168,14 @@ final class ForwardedExchange extends ReceivedExchange {
 
   @Override
   public boolean hasClientLeft() {
-    return answer.isCancelled();
+    return answer.isCancelled() || answer.isAbandoned();
+  }
+
+  /// A cancelled call needs no action: only one that waits can be cancelled, and that cancels the
+  /// calls that it has made.
+  @Override
+  public void onClientLeft(Runnable action) {
+    answer.whenAbandoned(action);
   }
 
   @Override

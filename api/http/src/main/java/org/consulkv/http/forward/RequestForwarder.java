@@ -136,7 +136,8 @@ public final class RequestForwarder implements Forwarder {
   }
 
   /// A read is cancelled if its client disconnects. A write is not, because it may have been
-  /// executed, and programs send some as they exit.
+  /// executed, and programs send some as they exit. It is only abandoned, so that the [Deadline] on
+  /// each server of its way knows that the client has left.
   ///
   /// Threading: as [Routable].
   private final class Relay implements Routable, Consumer<Throwable>, PendingResponse {
@@ -223,6 +224,8 @@ public final class RequestForwarder implements Forwarder {
       Duration wait = blocks() ? longestWait() : Duration.ZERO;
       if (isRead()) {
         request.exchange().setPending(this);
+      } else {
+        request.exchange().onClientLeft(loop::abandon);
       }
       return new RoutedCall(
           traits(),

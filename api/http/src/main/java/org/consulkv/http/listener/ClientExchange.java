@@ -63,6 +63,7 @@ final class ClientExchange implements Exchange {
 
   private @Nullable BodyStream stream;
   private @Nullable PendingResponse waiting;
+  private @Nullable Runnable onClientLeft;
 
   /// Whether the handler accepts a large body; null while the body is small.
   private @Nullable CompletableFuture<Void> admission;
@@ -123,6 +124,23 @@ final class ClientExchange implements Exchange {
   @Override
   public boolean hasClientLeft() {
     return connection.hasClientLeft();
+  }
+
+  @Override
+  public void onClientLeft(Runnable action) {
+    onClientLeft = action;
+    if (hasClientLeft()) {
+      clientLeft();
+    }
+  }
+
+  /// The client has closed the connection or its half of it, or has reset the stream.
+  void clientLeft() {
+    Runnable action = onClientLeft;
+    onClientLeft = null;
+    if (action != null) {
+      action.run();
+    }
   }
 
   @Override
@@ -496,6 +514,7 @@ final class ClientExchange implements Exchange {
   /// log or a leader) must not be executed with an empty body, so a short body stays. A long one is
   /// no longer in the memory budget: only its length stays, and the request is refused.
   void abandon() {
+    clientLeft();
     BodyBuffer kept = started ? body : null;
     if (kept != null && kept.memoryBytes() > MemoryBudget.SMALL_BYTES) {
       kept.discard();

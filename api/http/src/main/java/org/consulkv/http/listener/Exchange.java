@@ -46,10 +46,15 @@ public interface Exchange {
   }
 
   /// Whether the client has closed or half-closed the connection, or has reset the stream, as far
-  /// as the event loop has read.
+  /// as the event loop has read. For a forwarded request, as far as its sender has reported.
   default boolean hasClientLeft() {
     return false;
   }
+
+  /// Runs an action when [#hasClientLeft] becomes true before the response, or now if it is. The
+  /// request continues, and keeps its body. The action may run on any thread. If there are several,
+  /// only the last one is certain to run.
+  default void onClientLeft(Runnable action) {}
 
   /// The least time since the request arrived at this machine; zero if that is unknown.
   default Duration sinceArrival() {

@@ -384,6 +384,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     } else if (event instanceof ChannelInputShutdownEvent) {
       inputEnded = true;
       ClientExchange exchange = current;
+      if (exchange != null) {
+        exchange.clientLeft();
+      }
       if (reading != null && reading.streamedBody() != null) {
         reading.streamedBody().markIncomplete(); // its handler responds with an error
         ending = true;

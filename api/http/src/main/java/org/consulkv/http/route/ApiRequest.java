@@ -191,16 +191,16 @@ public final class ApiRequest implements Admission {
     api.gateway().admit(next, this);
   }
 
-  /// Finds out the [#delay], and whether the client has left by now. Completes on the event loop. A
-  /// request that has waited in a frozen agent is read before the end of its connection. So the
-  /// event loop first polls its sockets again, as it does before a task that another task has
-  /// scheduled.
+  /// Finds out the [#delay], and whether this agent's client has left by now. Completes on the
+  /// event loop. A request that has waited in a frozen agent is read before the end of its
+  /// connection. So the event loop first polls its sockets again, as it does before a task that
+  /// another task has scheduled.
   public CompletableFuture<Boolean> detectAbandonment() {
     var result = new CompletableFuture<Boolean>();
     EventLoop loop = exchange().loop();
     Runnable test =
         () -> {
-          abandoned = exchange().hasClientLeft();
+          abandoned = origin == null && exchange().hasClientLeft();
           measureDelay();
           result.complete(abandoned);
         };

@@ -113,7 +113,11 @@ public final class RawClient implements AutoCloseable {
         "PUT " + target + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + length + "\r\n\r\n" + body);
   }
 
-  /// Reads the next response. Not for HEAD requests.
+  /// Reads the next response. Not for HEAD requests. Closes the client's half of a TCP connection.
+  public void shutdownOutput() throws IOException {
+    ((Socket) socket).shutdownOutput();
+  }
+
   public Answer answer() throws IOException {
     return answer(true);
   }

@@ -21,7 +21,7 @@ public interface RpcClient extends AutoCloseable {
   Duration HELD = Duration.ofDays(1);
 
   /// Sends a request and completes with the response, or fails with an [RpcException]. Cancelling
-  /// the future also cancels the call on the other side.
+  /// the future also cancels the call on the other side. The future may be [Abandonable].
   ///
   /// @param timeout time after which the call fails with [RpcException.Reason#LOST]
   CompletableFuture<Bytes> call(

@@ -2,6 +2,7 @@ package org.consulkv.ports.rpc;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.AsyncErrors;
 
 /// The response to a call whose work waits for threads that other callers share. A client agent may
 /// have only a few such calls running on a connection. A call stops counting when it waits for
@@ -9,9 +10,10 @@ import org.consulkv.base.binary.Bytes;
 /// cannot be used to queue more work.
 ///
 /// Threading: thread-safe.
-public final class RunningCall extends CompletableFuture<Bytes> {
+public final class RunningCall extends CompletableFuture<Bytes> implements Abandonable {
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private final CompletableFuture<Void> cancellable = new CompletableFuture<>();
+  private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
 
   public RunningCall() {
     var _ = whenComplete((_, _) -> beginWait());
@@ -31,6 +33,22 @@ public final class RunningCall extends CompletableFuture<Bytes> {
   /// Runs the action once, when the call is complete or waits.
   public void whenIdle(Runnable action) {
     var _ = idle.thenRun(action);
+  }
+
+  @Override
+  public void abandon() {
+    if (!isDone()) {
+      abandoned.complete(null);
+    }
+  }
+
+  public boolean isAbandoned() {
+    return abandoned.isDone();
+  }
+
+  /// Runs the action once, on the thread that abandons the call, or now if one has.
+  public void whenAbandoned(Runnable action) {
+    AsyncErrors.report(abandoned.thenRun(action));
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -117,6 +118,10 @@ final class CallHandler {
     } else {
       socket.send(delivery);
     }
+  }
+
+  void abandon(Call call) {
+    Abandonable.abandon(running.get(call));
   }
 
   void cancel(Call call) {

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.simulator.machine.SimulatedProcess;
 
 /// The calls between all agents: their faults, and who observes them.
@@ -28,7 +29,19 @@ public final class Calls {
       String method,
       Bytes request,
       CompletableFuture<Bytes> served,
-      CompletableFuture<Bytes> result) {}
+      Result result) {}
+
+  /// The future of a caller.
+  public static final class Result extends CompletableFuture<Bytes> implements Abandonable {
+    final CompletableFuture<Void> abandoned = new CompletableFuture<>();
+
+    @Override
+    public void abandon() {
+      if (!isDone()) {
+        abandoned.complete(null);
+      }
+    }
+  }
 
   /// The faults between a handler and its caller.
   ///
@@ -66,8 +79,7 @@ public final class Calls {
   }
 
   Call start(SimulatedProcess caller, InetSocketAddress to, String method, Bytes request) {
-    var call =
-        new Call(caller, to, method, request, new CompletableFuture<>(), new CompletableFuture<>());
+    var call = new Call(caller, to, method, request, new CompletableFuture<>(), new Result());
     observers.forEach(observer -> observer.accept(call));
     return call;
   }

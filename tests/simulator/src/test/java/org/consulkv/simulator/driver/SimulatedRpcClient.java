@@ -137,6 +137,8 @@ public final class SimulatedRpcClient implements RpcClient {
       if (established instanceof Established(var socket, var handler)) {
         socket.send(
             () -> handler.handle(call, (answer, failure) -> replied(call, answer, failure)));
+        AsyncErrors.whenDone(
+            call.result().abandoned, (_, _) -> socket.send(() -> handler.abandon(call)));
       }
     }
 

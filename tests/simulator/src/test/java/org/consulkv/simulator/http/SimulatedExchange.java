@@ -46,6 +46,7 @@ final class SimulatedExchange implements Exchange {
   private final HttpCall call;
   private final RequestTrace trace;
   private @Nullable PendingResponse pending;
+  private Runnable onClientLeft = () -> {};
   private int status = CANCELLED;
 
   SimulatedExchange(
@@ -75,6 +76,7 @@ final class SimulatedExchange implements Exchange {
 
   /// A request that cannot be cancelled continues, and ends with its response.
   private void clientLeft() {
+    onClientLeft.run();
     PendingResponse cancelled = pending;
     if (cancelled != null) {
       end();
@@ -106,6 +108,15 @@ final class SimulatedExchange implements Exchange {
   @Override
   public boolean hasClientLeft() {
     return !socket.isOpen();
+  }
+
+  @Override
+  public void onClientLeft(Runnable action) {
+    if (hasClientLeft()) {
+      action.run();
+    } else {
+      onClientLeft = action;
+    }
   }
 
   @Override

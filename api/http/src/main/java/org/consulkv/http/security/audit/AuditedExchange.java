@@ -223,6 +223,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
+  public void onClientLeft(Runnable action) {
+    delegate.onClientLeft(action);
+  }
+
+  @Override
   public Duration sinceArrival() {
     return delegate.sinceArrival();
   }

@@ -10,7 +10,9 @@ import org.consulkv.ports.rpc.RpcClient;
 ///
 /// @param nanos on this agent's clock; empty if the caller is a client, which does not say
 /// @param hasCallerLeft whether the caller has gone early, as far as this agent knows; called on
-///   the executor of the request
+///   the executor of the request. Each agent on the way passes that on: it cancels the call of a
+///   read, and abandons that of a write, which is still executed and answered. A client that has
+///   only closed its half of a connection counts as gone, because TCP shows no difference
 public record Deadline(OptionalLong nanos, BooleanSupplier hasCallerLeft) {
   public static final Deadline NONE = new Deadline(OptionalLong.empty(), () -> false);
 
