@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Callers that never retry increment a counter by check-and-set, create sessions, and register and
 /// deregister agentless instances, through a client agent and through the followers, while the
@@ -101,14 +103,20 @@ class RetryableWritesTest {
     }
   }
 
-  @Test
-  void noRequestFailsInAClusterWithAnOlderServer() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, false", "0, true"})
+  void noRequestFailsInAClusterWithOlderAgents(int olderServers, boolean isClientOlder)
+      throws Exception {
     Distribution older = Distribution.previous(folder);
     var launched = new AtomicInteger();
-    UnaryOperator<NodeSettings> firstIsOlder =
-        it -> (launched.getAndIncrement() == 0 ? it.running(older) : it).withAccessControl();
-    try (Cluster cluster = Cluster.start(folder, 3, firstIsOlder)) {
-      loseLeaders(cluster, cluster.startClientAgent(firstIsOlder), _ -> {});
+    UnaryOperator<NodeSettings> server =
+        it ->
+            (launched.getAndIncrement() < olderServers ? it.running(older) : it)
+                .withAccessControl();
+    UnaryOperator<NodeSettings> client =
+        it -> (isClientOlder ? it.running(older) : it).withAccessControl();
+    try (Cluster cluster = Cluster.start(folder, 3, server)) {
+      loseLeaders(cluster, cluster.startClientAgent(client), _ -> {});
 
       assertThat(failures).isEmpty();
       assertAppliedOnce(cluster);
