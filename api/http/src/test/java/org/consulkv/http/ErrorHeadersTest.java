@@ -39,6 +39,17 @@ class ErrorHeadersTest {
   }
 
   @Test
+  void aTransactionThatTheLeaderRefusesHasHadNoEffect() throws IOException {
+    try (var api = new RunningApi();
+        RawClient client = api.client()) {
+      api.server.writes().pauseWhile(() -> true, "paused");
+
+      assertThat(send(client, "PUT /v1/txn", "", "[{\"KV\": {\"Verb\": \"set\", \"Key\": \"a\"}}]"))
+          .isEqualTo("503 overloaded none");
+    }
+  }
+
+  @Test
   void describesAHeadThatIsTooLarge() throws IOException {
     try (var api = new RunningApi();
         RawClient client = api.client()) {

@@ -1,11 +1,13 @@
 package org.consulkv.http;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawHttp2Client;
@@ -36,6 +38,9 @@ final class ForwardingCluster implements AutoCloseable {
   /// The log of the follower.
   final DirectLog<Outcome> log = new DirectLog<>(new Store());
 
+  /// How often the follower will find no leader.
+  final AtomicInteger election = new AtomicInteger();
+
   final Server following;
   private final Map<String, RpcMethods> methods = new HashMap<>();
   private final HttpServer follower;
@@ -54,8 +59,8 @@ final class ForwardingCluster implements AutoCloseable {
   ForwardingCluster(AclSettings acl, AclSettings followerAcl, String... settings) {
     following = follower(log, timers, followerAcl);
     leader = new RunningApi(network, "leader", "dc1", acl);
-    follower = start("follower", Optional.of(following), TestNetwork.led("leader"), settings);
-    client = start("client", Optional.empty(), Leadership.NONE, settings);
+    follower = start("follower", Optional.of(following), new Election(), network, settings);
+    client = start("client", Optional.empty(), Leadership.NONE, network, settings);
   }
 
   static Server follower(DirectLog<Outcome> log, SystemTimers timers, AclSettings acl) {
@@ -72,8 +77,12 @@ final class ForwardingCluster implements AutoCloseable {
   }
 
   private HttpServer start(
-      String name, Optional<Server> server, Leadership leadership, String... settings) {
-    Router router = network.router("dc1", leadership, timers);
+      String name,
+      Optional<Server> server,
+      Leadership leadership,
+      TestNetwork peers,
+      String... settings) {
+    Router router = peers.router("dc1", leadership, timers);
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
     methods.put(name, agent.rpc());
@@ -83,6 +92,25 @@ final class ForwardingCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  private final class Election implements Leadership {
+    @Override
+    public boolean leads() {
+      return false;
+    }
+
+    @Override
+    public Optional<InetSocketAddress> leader() {
+      return election.getAndDecrement() > 0 ? Optional.empty() : TestNetwork.led("leader").leader();
+    }
+  }
+
+  /// Starts a further client agent, which knows only the follower.
+  HttpServer startAgentOfFollower() {
+    var peers = new TestNetwork();
+    peers.add("follower", "dc1", Objects.requireNonNull(methods.get("follower")));
+    return start("second", Optional.empty(), Leadership.NONE, peers);
   }
 
   /// Lets other agents call the follower too.

@@ -161,6 +161,19 @@ class RequestForwarderTest {
     }
   }
 
+  @Test
+  void anUploadAndAWriteThroughAFollowerOutlastAnElection() throws IOException {
+    try (HttpServer agent = agents.startAgentOfFollower();
+        RawClient client = RawClient.to(agent.addresses().getFirst())) {
+      byte[] archive = client.get("/v1/snapshot?stale").answer().bytes();
+
+      agents.election.set(3);
+      assertThat(client.send(restore(archive)).answer().status()).isEqualTo(200);
+      agents.election.set(3);
+      assertThat(client.put("/v1/kv/a", "1").answer().status()).isEqualTo(200);
+    }
+  }
+
   private static byte[] restore(byte[] archive) {
     String length = "Content-Length: " + archive.length;
     byte[] head =

@@ -21,6 +21,7 @@ final class Hold {
   private OptionalLong untilNanos = OptionalLong.empty();
 
   private long leftNanos;
+  private long excusedNanos;
   private int pauses;
 
   /// Null unless the request has a place.
@@ -40,9 +41,15 @@ final class Hold {
     return leftNanos > 0 && request.holds() && !request.deadline().hasPassed(now);
   }
 
-  /// Gives back time that should not count.
-  void extendBy(long nanos) {
-    untilNanos = OptionalLong.of(untilNanos.orElseThrow() + nanos);
+  /// Gives back the time that a blocking query has waited on a working server, or it would fail in
+  /// every slow election.
+  ///
+  /// @param limit for all such waits together
+  void excuseWait(long nanos, Duration limit) {
+    if (nanos >= ServerSearch.WAITED.toNanos() && excusedNanos + nanos < limit.toNanos()) {
+      excusedNanos += nanos;
+      untilNanos = OptionalLong.of(untilNanos.orElseThrow() + nanos);
+    }
   }
 
   /// Leaves at least this time, or all of the timeout.

@@ -3,10 +3,11 @@ package org.consulkv.routing.router;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.view.Provenance;
 
-/// **Which state has answered.** Every reply to a relayed request or a remote operation has one,
-/// like the `ResponseHeader` of etcd's API. The receiver gives it to [Positions#add], which is how
-/// an agent never goes back in time, reads its own writes, and keeps a position for its next
-/// retryable write. A request carries the latest header that the agents on its way have seen.
+/// **Which state has answered.** Every answer to a relayed request or a remote operation has one,
+/// like the `ResponseHeader` of etcd's API; a call that is returned or lost has none. The receiver
+/// gives it to [Positions#add], which is how an agent never goes back in time, reads its own
+/// writes, and keeps a position for its next retryable write. Each request names the highest index
+/// that the agents on its way have seen.
 ///
 /// @param datacenter the one whose state it describes
 /// @param cluster the timeline: a hash of the cluster's identity. Indexes compare only within one,
@@ -15,7 +16,8 @@ import org.consulkv.server.engine.view.Provenance;
 /// @param isLeaderless whether the sender is a server of that datacenter that has lost its leader
 /// @param term the Raft term of the last entry that the sender has applied; 0 if the state is that
 ///   of another datacenter, permits no retryable writes, or the sender runs release 2.1
-/// @param applied the position of that entry in the log, which may hold many commands; 0 if unknown
+/// @param applied the Raft index of that entry, which may hold many commands; 0 if unknown. A
+///   follower passes on the leader's answer to a write when it has applied that entry too
 public record ReplyHeader(
     String datacenter, long cluster, long index, boolean isLeaderless, long term, long applied) {
   public static final ReplyHeader NONE = of("", 0, 0, false);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes one request to an agent that can answer it. A _try_ is a pass through this agent's
 /// gateway, or one call to another agent. After each try that fails, the loop asks the
-/// [RetryPolicy], and does what that says. Nothing else on the path of a request repeats it.
+/// [RetryPolicy], and does what that says. Nothing else repeats a request that has failed.
 ///
 /// A front end starts the first try itself, and needs a loop only when that has [#failed], which
 /// includes a [Redirect].
@@ -69,6 +69,7 @@ public final class RetryLoop {
   private final Hold hold;
   private int refusals;
   private boolean wasSent;
+  private long sentNanos;
 
   /// The call or pause in progress.
   private volatile @Nullable CompletableFuture<?> step;
@@ -213,9 +214,9 @@ public final class RetryLoop {
 
   private Receivers receivers(Destination destination, RoutedCall call) {
     return switch (destination) {
-      case Destination.Datacenter(String name) -> new ServerSearch(router, name, call, hold);
+      case Destination.Datacenter(String name) -> new ServerSearch(router, name, call);
       case Destination.AnyServer() when request.role() == Role.FIRST ->
-          new ServerSearch(router, router.datacenter(), call, hold);
+          new ServerSearch(router, router.datacenter(), call);
       case Destination.Leader() when request.role() != Role.LAST ->
           new Receivers.Leader(router.leadership());
       default -> () -> null;
@@ -232,6 +233,7 @@ public final class RetryLoop {
     var hop =
         new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, this::sent);
     wasSent = true;
+    sentNanos = router.nanos();
     CompletableFuture<Answer> answer = AsyncErrors.attempt(() -> call.transport().send(hop));
     if (call.has(Trait.QUERY)) {
       router.endWithLeadership(receiver, call.has(Trait.BLOCKS), answer);
@@ -273,7 +275,11 @@ public final class RetryLoop {
       return;
     }
     RpcException failure = RpcErrors.ofCall(cause);
-    requireNonNull(leg).receivers().failed(failure);
+    Leg way = requireNonNull(leg);
+    way.receivers().failed(failure);
+    if (way.call().has(Trait.BLOCKS)) {
+      hold.excuseWait(router.nanos() - sentNanos, way.call().timeout());
+    }
     String text = String.valueOf(failure.getMessage());
     switch (failure.reason()) {
       case UNREACHABLE, NO_LEADER -> decide(Failure.NOT_HERE, failure);
@@ -358,7 +364,7 @@ public final class RetryLoop {
       return NoOutcomeException.isFinal(cause) ? Failure.ERROR : Failure.NOT_HERE;
     }
     return switch (LogErrors.translate(cause).kind()) {
-      case NO_LEADER -> Failure.NO_LEADER;
+      case NO_LEADER -> Failure.WAITED_OUT;
       case UNKNOWN_OUTCOME -> Failure.LOST;
       default -> Failure.ERROR;
     };

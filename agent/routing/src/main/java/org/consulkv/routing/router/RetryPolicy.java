@@ -7,8 +7,8 @@ package org.consulkv.routing.router;
 /// | --- | --- | --- | --- | --- |
 /// | any | inquiry | later | | `RETURN` |
 /// | `ERROR` | | | | `FAIL` |
-/// | `NO_LEADER` | | first | | `FAIL` |
-/// | `NO_LEADER` | | later | | `RETURN` |
+/// | `WAITED_OUT` | | first | | `FAIL` |
+/// | `WAITED_OUT` | | later | | `RETURN` |
 /// | `LOST` | write | | | `FAIL` |
 /// | `LOST` | attempt | first | | `ASK` |
 /// | `LOST` | attempt | later | | `RETURN` |
@@ -19,23 +19,28 @@ package org.consulkv.routing.router;
 /// | | | first | time is left | `WAIT` |
 /// | | | first | | `FAIL` |
 ///
-/// **How often a request is sent.** Only the first agent waits, and only for `rpc_hold_timeout`.
-/// Between two pauses it sends the request to each server at most once for each attempt or inquiry.
-/// A later agent passes it on at most once.
+/// **How often a request is sent.** In a round, the first agent sends it to each server at most
+/// once for each attempt or inquiry. A round follows a pause, or the wait of a blocking query on a
+/// server that then failed. A later agent passes it on at most once, and never waits.
 ///
-/// **At most one try of a write has an effect.** After `LOST`, no row sends a write again. It is
-/// asked about instead, and only `REFUSED_ATTEMPT`, which proves that the attempt had no effect and
-/// never will, leads to another attempt (ADR 0860).
+/// **How long it waits.** For `rpc_hold_timeout`, and within its deadline. A blocking query's time
+/// on a server does not count, and an inquiry gets at least 2 s.
+///
+/// **At most one try of a write has an effect,** unless it is idempotent. After `LOST`, no row
+/// sends it again. It is asked about instead, and only `REFUSED_ATTEMPT`, which proves that the
+/// attempt had no effect and never will, leads to another attempt (ADR 0860).
 final class RetryPolicy {
   private RetryPolicy() {}
 
   /// How a try has ended: a pass through this agent's gateway, or one call to another agent.
   enum Failure {
     /// No effect, and another agent or a later try may do better: the receiver is not the leader,
-    /// cannot be reached, has only a stale answer, or does not know the outcome of an inquiry yet.
+    /// knows none, cannot be reached, or has only a stale answer. So does an inquiry end that
+    /// brings no outcome, for example because of a rate limit, unless its server says that none
+    /// will.
     NOT_HERE,
     /// No effect, and this server has waited for a leader already, at the read barrier.
-    NO_LEADER,
+    WAITED_OUT,
     /// No answer, so it may have had an effect.
     LOST,
     /// The attempt had no effect, because its term is over or the write is not retryable.
@@ -50,7 +55,8 @@ final class RetryPolicy {
     REPEATABLE,
     /// It could apply the write twice.
     WRITE,
-    /// The same, but the write has an ID by which it can be asked about.
+    /// The same, but the write has an ID by which it can be asked about. It gets one if its route
+    /// is retryable, it stays in its datacenter, and that has several servers.
     ATTEMPT,
     /// No harm: the question of what became of an attempt.
     INQUIRY
@@ -71,8 +77,9 @@ final class RetryPolicy {
     FAIL
   }
 
-  /// @param isFirst whether this agent is the one that waits: the client has called it, or it sends
-  ///   the request to another datacenter, whose servers the agents before it do not know
+  /// @param isFirst whether this agent is the one that waits: the client has called it, or its
+  ///   sender cannot do the waiting. So is the server that calls another datacenter; it reports the
+  ///   end of its wait as an `ERROR`, which the agents before it pass on
   /// @param hasNext whether a try is left in this round
   /// @param hasTimeLeft whether neither `rpc_hold_timeout` nor the deadline has passed
   record Situation(
@@ -84,7 +91,7 @@ final class RetryPolicy {
     }
     return switch (failure) {
       case ERROR -> Decision.FAIL;
-      case NO_LEADER -> now.isFirst() ? Decision.FAIL : Decision.RETURN;
+      case WAITED_OUT -> now.isFirst() ? Decision.FAIL : Decision.RETURN;
       case LOST ->
           switch (now.kind()) {
             case WRITE -> Decision.FAIL;

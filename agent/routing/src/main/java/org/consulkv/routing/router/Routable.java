@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public interface Routable {
   /// The place of an agent on the way of a request.
   enum Role {
-    /// The client has called it, or it has started the operation itself.
+    /// The client has called it, or it has started the operation itself. So does a server count
+    /// whose sender cannot repeat the request: an agent of Consul, or one that streams an upload.
     FIRST,
     /// Another agent has sent the request. This one may pass it to the leader once.
     RELAY,

@@ -46,11 +46,10 @@ final class ServerSearch implements Receivers {
   private static final Duration MAX_SEARCH = Duration.ofMillis(500);
 
   /// A call of a blocking query that has lasted this long was waiting on a working server.
-  private static final Duration WAITED = Envelope.MIN_STALE_WAIT.minusMillis(500);
+  static final Duration WAITED = Envelope.MIN_STALE_WAIT.minusMillis(500);
 
   private final Router router;
   private final RoutedCall call;
-  private final Hold hold;
   private final long startNanos;
   private final ServerSelector selector;
 
@@ -76,8 +75,7 @@ final class ServerSearch implements Receivers {
 
   private long sentNanos;
 
-  ServerSearch(Router router, String datacenter, RoutedCall call, Hold hold) {
-    this.hold = hold;
+  ServerSearch(Router router, String datacenter, RoutedCall call) {
     this.router = router;
     this.call = call;
     remote = router.isRemote(datacenter);
@@ -183,12 +181,10 @@ final class ServerSearch implements Receivers {
     }
   }
 
-  /// Forgets the calls before a wait, because their results are outdated. The wait does not count
-  /// toward `rpc_hold_timeout`, or the query would fail in every slow election.
+  /// Forgets the calls before a wait, because their results are outdated.
   private void startOver(RpcException failure) {
     boolean hasTimeLeft = router.nanos() - startNanos < call.timeout().toNanos();
     if (hasTimeLeft && (fallback == null || hasLasted(Durations.multiply(WAITED, 2)))) {
-      hold.extendBy(router.nanos() - sentNanos);
       fallback = null;
       tried.clear();
       if (failure.reason() != NO_LEADER) {

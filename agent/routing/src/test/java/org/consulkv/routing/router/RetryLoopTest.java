@@ -159,6 +159,21 @@ class RetryLoopTest {
   }
 
   @Test
+  void aQueryThatHasWaitedOnTheLeaderIsHeldInItsFailover() {
+    replies("done");
+    var parked = new CompletableFuture<Bytes>();
+    Supplier<CompletableFuture<Bytes>> working = cluster.answers.put("s1", () -> parked);
+    var result = FakeRequest.of(RoutedCall.Trait.QUERY, RoutedCall.Trait.BLOCKS).toLeader(follower);
+    cluster.time.advance(Duration.ofMinutes(1));
+
+    cluster.answers.put("s1", working);
+    parked.completeExceptionally(new RpcException(Reason.LOST, "killed"));
+    cluster.time.advance(Duration.ofSeconds(1));
+
+    assertThat(result).isCompletedWithValue(Bytes.utf8("done"));
+  }
+
+  @Test
   void passesOnTheTimeThatIsLeftAndStopsAtTheDeadline() {
     replies(Reason.NO_LEADER);
     Duration left = Duration.ofSeconds(1);

@@ -21,8 +21,8 @@ class RetryPolicyTest {
       # failure       | request    | first | next  | fallback | time  | decision
       *               | INQUIRY    | false | *     | *        | *     | RETURN
       ERROR           | *          | *     | *     | *        | *     | FAIL
-      NO_LEADER       | *          | true  | *     | *        | *     | FAIL
-      NO_LEADER       | *          | false | *     | *        | *     | RETURN
+      WAITED_OUT      | *          | true  | *     | *        | *     | FAIL
+      WAITED_OUT      | *          | false | *     | *        | *     | RETURN
       LOST            | WRITE      | *     | *     | *        | *     | FAIL
       LOST            | ATTEMPT    | true  | *     | *        | *     | ASK
       LOST            | ATTEMPT    | false | *     | *        | *     | RETURN

@@ -174,7 +174,10 @@ public final class RequestForwarder implements Forwarder {
           request.origin().orElseThrow().onlyLeader()
               || positions.isLeaderless()
               || agent.rpc().gate().isStopping();
-      return passesNothingOn ? Role.LAST : Role.RELAY;
+      if (passesNothingOn) {
+        return Role.LAST;
+      }
+      return request.streamsBody() ? Role.FIRST : Role.RELAY;
     }
 
     @Override

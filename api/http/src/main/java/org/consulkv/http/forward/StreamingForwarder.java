@@ -74,18 +74,27 @@ final class StreamingForwarder {
   RoutedCall callFor(ApiRequest request, Destination place, ForwardedRequest forwarded) {
     Bytes head =
         LengthPrefixed.of(ApiCalls.API_STREAM.encodeRequest(forwarded.withBody(Bytes.EMPTY)));
-    InputStream known = new ByteArrayInputStream(head.concat(forwarded.body()).shared());
-    InputStream whole =
+    byte[] known = head.concat(forwarded.body()).shared();
+    StreamedRequest upload =
         request.streamsBody()
-            ? new SequenceInputStream(known, request.exchange().bodyStream())
-            : known;
-    var streamed = new StreamedRequest(ApiCalls.API_STREAM.name(), whole);
+            ? streamed(
+                new SequenceInputStream(
+                    new ByteArrayInputStream(known), request.exchange().bodyStream()))
+            : null;
     CompletableFuture<Waiting> waiting =
         slotsFor(request).thenCombine(RequestBudget.callerId(request), Waiting::new);
     return new RoutedCall(
-        request.isWrite() ? Set.of() : Set.of(Trait.IDEMPOTENT),
+        request.isWrite() ? Set.of() : Set.of(Trait.QUERY),
         RpcClient.HELD,
-        hop -> exchange(request, place, () -> streamed.exchange(hop), waiting));
+        hop -> {
+          StreamedRequest next =
+              upload != null ? upload : streamed(new ByteArrayInputStream(known));
+          return exchange(request, place, () -> next.exchange(hop), waiting);
+        });
+  }
+
+  private static StreamedRequest streamed(InputStream content) {
+    return new StreamedRequest(ApiCalls.API_STREAM.name(), content);
   }
 
   private record Waiting(FairQueue slots, CallerId caller) {}

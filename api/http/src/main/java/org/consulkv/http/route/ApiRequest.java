@@ -402,7 +402,7 @@ public final class ApiRequest implements Admission {
         api.gateway().run(admitted(), action, QueryOptions.DEFAULT),
         answered -> {
           isReplayed = isInquiry; // the gateway runs no action for an inquiry
-          if (!action.isQuery()) {
+          if (action.hasEffect()) {
             markChanged();
           }
           then.accept(answered.value());

@@ -11,6 +11,11 @@ public non-sealed interface Action<R extends @Nullable Object> extends Operation
     return false;
   }
 
+  /// Whether something may have changed once it has run.
+  default boolean hasEffect() {
+    return !isQuery();
+  }
+
   /// Whether the gateway counts an [essential][#isEssential] action as one log entry of its token.
   /// Return false only if it writes nothing, or passes its entries to [Context#limiter] itself.
   default boolean isOneWrite() {

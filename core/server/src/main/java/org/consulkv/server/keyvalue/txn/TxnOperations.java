@@ -130,6 +130,11 @@ public final class TxnOperations {
   /// @param requestBytes the length of the request
   public record MayExceed(long limitBytes, TxnCommand transaction, long requestBytes)
       implements RetryableAction<Boolean> {
+    @Override
+    public boolean hasEffect() {
+      return false;
+    }
+
     /// A recorded outcome is short.
     @Override
     public Boolean resultOf(Outcome outcome, Context context) {

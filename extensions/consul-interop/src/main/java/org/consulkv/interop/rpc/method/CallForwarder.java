@@ -40,13 +40,15 @@ final class CallForwarder implements Routable {
   }
 
   /// A server that has lost its leader, or is stopping, lets the agent try another one.
-  static Role role(ConsulCall sent, Agent agent) {
+  ///
+  /// @param isUpload whether the sender cannot repeat the call
+  static Role role(ConsulCall sent, boolean isUpload, Agent agent) {
     if (sent.onlyLeader()
         || agent.cluster().positions().isLeaderless()
         || agent.rpc().gate().isStopping()) {
       return Role.LAST;
     }
-    return sent.hops() == 0 ? Role.FIRST : Role.RELAY;
+    return sent.hops() == 0 || isUpload ? Role.FIRST : Role.RELAY;
   }
 
   /// Returns the call for the next server.
@@ -99,7 +101,7 @@ final class CallForwarder implements Routable {
 
   @Override
   public Role role() {
-    return role(call.sent, call.agent());
+    return role(call.sent, false, call.agent());
   }
 
   @Override

@@ -215,7 +215,7 @@ final class SnapshotMethod implements Snapshots {
       try (InputStream in =
           DirectCall.stream(
                   methods.agent.router(),
-                  CallForwarder.role(sent, methods.agent),
+                  CallForwarder.role(sent, request.restores(), methods.agent),
                   destination,
                   whole,
                   Thread::startVirtualThread)
