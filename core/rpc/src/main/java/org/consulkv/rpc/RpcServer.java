@@ -34,7 +34,7 @@ public final class RpcServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
   private static final int BACKLOG = 1024;
 
-  static final ScopedValue<Optional<EventLoop>> LOOP_OF_CALLING_SERVER = ScopedValue.newInstance();
+  static final ScopedValue<EventLoop> LOOP_OF_CALL = ScopedValue.newInstance();
 
   /// Sent to every connection when the server stops.
   record StopEvent() {}
@@ -123,10 +123,10 @@ public final class RpcServer implements AutoCloseable {
     return true;
   }
 
-  /// The event loop of the connection, while a handler is called for another server. Empty for
-  /// client agents, whose calls must be queued fairly.
-  public static Optional<EventLoop> loopOfCallingServer() {
-    return LOOP_OF_CALLING_SERVER.orElse(Optional.empty());
+  /// The event loop of the connection, while a handler is called. It also serves Raft, so a handler
+  /// must strictly limit the work of client agents that it runs there.
+  public static Optional<EventLoop> loopOfCall() {
+    return LOOP_OF_CALL.isBound() ? Optional.of(LOOP_OF_CALL.get()) : Optional.empty();
   }
 
   /// The address that it listens on, with the actual port if it was started with port 0.

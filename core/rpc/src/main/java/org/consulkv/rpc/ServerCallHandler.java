@@ -3,12 +3,10 @@ package org.consulkv.rpc;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -313,12 +311,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     CompletableFuture<Bytes> answer;
     try {
       RpcHandler handler = methods.handler(method).orElseThrow(() -> RpcMethods.missing(""));
-      Optional<EventLoop> loop =
-          caller == CallerRole.SERVER
-              ? Optional.of(context.channel().eventLoop())
-              : Optional.empty();
       answer =
-          ScopedValue.where(RpcServer.LOOP_OF_CALLING_SERVER, loop)
+          ScopedValue.where(RpcServer.LOOP_OF_CALL, context.channel().eventLoop())
               .where(CallAllowance.CURRENT, allowance)
               .call(() -> peer.calls(() -> handler.answer(request.content())));
     } catch (RuntimeException e) {

@@ -35,7 +35,6 @@ import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ServerCallHandlerTest {
@@ -219,21 +218,20 @@ class ServerCallHandlerTest {
     return new WeakReference<>(answer.join());
   }
 
-  @ParameterizedTest
-  @CsvSource({"SERVER, true", "AGENT, false"})
-  void offersItsEventLoopOnlyToTheCallsOfServers(CallerRole caller, boolean offered) {
+  @Test
+  void offersItsEventLoopWhileItCallsAHandler() {
     List<Optional<EventLoop>> loops = new ArrayList<>();
     RpcHandler write =
         _ -> {
-          loops.add(RpcServer.loopOfCallingServer());
+          loops.add(RpcServer.loopOfCall());
           return CompletableFuture.completedFuture(Bytes.EMPTY);
         };
-    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(caller, write));
+    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(CallerRole.AGENT, write));
 
     connection.writeInbound(call(1, "").skipBytes(Integer.BYTES));
 
-    assertThat(loops).containsExactly(Optional.of(connection.eventLoop()).filter(_ -> offered));
-    assertThat(RpcServer.loopOfCallingServer()).isEmpty();
+    assertThat(loops).containsExactly(Optional.of(connection.eventLoop()));
+    assertThat(RpcServer.loopOfCall()).isEmpty();
     connection.finishAndReleaseAll();
   }
 

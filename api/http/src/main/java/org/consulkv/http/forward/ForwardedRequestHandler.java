@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Exchange;
@@ -43,6 +44,14 @@ import org.slf4j.LoggerFactory;
 
 /// Answers requests that other agents forward, with the routes of this agent.
 ///
+/// Requests are queued fairly for the event loops of HTTP. Two kinds stay on the event loop of
+/// their connection, which saves two changes of thread:
+///
+/// - Those of a follower to its leader. If they arrive together, they also share a log entry and a
+///   write to the socket.
+/// - One short write at a time, unless requests are waiting. That covers a quiet cluster, and
+///   leaves any backlog to the queue, away from the loops that also serve Raft.
+///
 /// Threading: thread-safe.
 public final class ForwardedRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardedRequestHandler.class);
@@ -67,6 +76,9 @@ public final class ForwardedRequestHandler {
   private final Map<EventLoop, Executor> executors = new ConcurrentHashMap<>();
   private final Positions positions;
 
+  /// Taken by the short write that stays on its connection, until it is answered.
+  private final Semaphore bypass = new Semaphore(1);
+
   /// Finds the handler of a forwarded request.
   public interface Dispatcher {
     /// @return empty if this API has no such route or method, or none for other agents
@@ -74,8 +86,7 @@ public final class ForwardedRequestHandler {
         String method, String target, HttpHeaders headers, RequestOrigin origin);
   }
 
-  /// @param loops supplies the event loop of each request that is not from a follower
-
+  /// @param loops supplies the event loop of each request that does not stay on its connection
   public ForwardedRequestHandler(
       Dispatcher api,
       int maxHeaderBytes,
@@ -117,27 +128,46 @@ public final class ForwardedRequestHandler {
           "the request headers are larger than this server's http_config.max_header_bytes");
     }
     RequestHandler call = open(request);
-    Optional<EventLoop> ofFollower = loopOfFollower(request);
-    EventLoop loop = ofFollower.orElseGet(loops);
+    EventLoop ofConnection = RpcServer.loopOfCall().orElse(null);
+    if (ofConnection != null && request.origin().onlyLeader() && RpcPeer.current().server()) {
+      return start(call, receive(request, ofConnection, gate));
+    }
+    boolean isShortWrite = !request.method().equals("GET") && encoded.length() < BYTES_PER_SLOT;
+    if (ofConnection != null && isShortWrite && !fairQueue.isBusy() && bypass.tryAcquire()) {
+      ForwardedExchange exchange = receive(request, ofConnection, gate);
+      AsyncErrors.whenDone(exchange.answer(), (_, _) -> bypass.release());
+      return start(call, exchange);
+    }
+    return enqueue(call, receive(request, loops.get(), gate), encoded.length());
+  }
+
+  private ForwardedExchange receive(ForwardedRequest request, EventLoop loop, RequestGate gate) {
     var exchange = new ForwardedExchange(request, loop, positions, gate, input);
     AsyncErrors.whenDone(exchange.answer(), (_, _) -> exchange.logTo(accessLog));
-    if (ofFollower.isPresent()) {
-      loop.execute(() -> handle(call, exchange));
-    } else {
-      Executor executor = executors.computeIfAbsent(loop, YieldingExecutor::new);
-      int bytes = encoded.length();
-      AsyncErrors.whenDone(
-          fairQueue.run(
-              shareOf(request, call),
-              1 + bytes / BYTES_PER_SLOT,
-              bytes,
-              () -> CompletableFuture.runAsync(() -> handle(call, exchange), executor)),
-          (_, failure) -> {
-            if (failure != null) {
-              exchange.send(ApiErrors.response(failure));
-            }
-          });
-    }
+    return exchange;
+  }
+
+  /// Uses a task, so that requests that were read with this one find the [#bypass] taken, even if
+  /// it is answered at once.
+  private static CompletableFuture<Bytes> start(RequestHandler call, ForwardedExchange exchange) {
+    exchange.loop().execute(() -> handle(call, exchange));
+    return exchange.answer();
+  }
+
+  private CompletableFuture<Bytes> enqueue(
+      RequestHandler call, ForwardedExchange exchange, int bytes) {
+    Executor executor = executors.computeIfAbsent(exchange.loop(), YieldingExecutor::new);
+    AsyncErrors.whenDone(
+        fairQueue.run(
+            shareOf(exchange.request, call),
+            1 + bytes / BYTES_PER_SLOT,
+            bytes,
+            () -> CompletableFuture.runAsync(() -> handle(call, exchange), executor)),
+        (_, failure) -> {
+          if (failure != null) {
+            exchange.send(ApiErrors.response(failure));
+          }
+        });
     return exchange.answer();
   }
 
@@ -146,13 +176,6 @@ public final class ForwardedRequestHandler {
   private CallerId shareOf(ForwardedRequest request, RequestHandler call) {
     CallerId address = request.origin().address(RpcPeer.current());
     return fairQueue.isBusy() ? call.callerId(address) : address;
-  }
-
-  /// Requests of a follower to its leader stay on the event loop of their connection. That saves
-  /// two changes of thread, and those that arrive together share a log entry and a write to the
-  /// socket.
-  private static Optional<EventLoop> loopOfFollower(ForwardedRequest request) {
-    return request.origin().onlyLeader() ? RpcServer.loopOfCallingServer() : Optional.empty();
   }
 
   private void answer(InputStream from, OutputStream to) throws IOException {
