@@ -56,7 +56,8 @@ record Result(
   Path saveTrace() {
     Path directory = Path.of("target", "traces").toAbsolutePath();
     try {
-      return Files.write(Files.createDirectories(directory).resolve(seed + ".txt"), trace.lines());
+      String name = seed + options.replace(" --workload ", "-") + ".txt";
+      return Files.write(Files.createDirectories(directory).resolve(name), trace.lines());
     } catch (IOException e) {
       throw new UncheckedIOException("failed to write a trace to " + directory, e);
     }

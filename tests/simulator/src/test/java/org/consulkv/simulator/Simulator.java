@@ -111,12 +111,16 @@ public final class Simulator {
         return false;
       }
       if (options.maxSeeds() == 1) {
+        out.println("it has " + result.swarm());
         out.println("the trace is in " + result.saveTrace());
       }
       situations.addAll(result.situations());
       simulated = simulated.plus(result.time());
     }
-    situations.counts().forEach((name, count) -> out.printf(Locale.ROOT, "%9d %s%n", count, name));
+    out.println("rare situations, and how often they occurred:");
+    situations.counts().entrySet().stream()
+        .filter(it -> it.getValue() > 0 || options.maxSeeds() > 1)
+        .forEach(it -> out.printf(Locale.ROOT, "%9d %s%n", it.getValue(), it.getKey()));
     out.printf(
         Locale.ROOT,
         "%d seeds passed: %d simulated seconds in %d s%n",
