@@ -57,7 +57,8 @@ final class Members {
     /// The time of the member's last intent.
     private long statusTime;
 
-    private long goneNanos;
+    /// When it got its present status, if that is not `ALIVE`.
+    private long sinceNanos;
 
     /// Whether the member announced that it joins again, but the membership protocol has not
     /// reported it yet. Until then it must not be listed as left: `statusTime` is already that of
@@ -91,13 +92,14 @@ final class Members {
       EarlyIntent intent = earlyIntents.remove(node.name());
       entry = new Entry(member, intent == null ? 0 : intent.time());
       if (intent != null && intent.leave()) {
+        entry.sinceNanos = context.nowNanos();
         entry.set(member.with(MemberStatus.LEAVING));
       }
       byName.put(node.name(), entry);
       makeRoom();
     } else {
       if (entry.member.status() == MemberStatus.FAILED
-          && context.nowNanos() - entry.goneNanos < FLAP_TIMEOUT.toNanos()) {
+          && context.nowNanos() - entry.sinceNanos < FLAP_TIMEOUT.toNanos()) {
         count(SwimMetrics.CounterName.FLAP);
       }
       entry.rejoining = false;
@@ -129,7 +131,7 @@ final class Members {
     if (entry == null || isGone(entry)) {
       return;
     }
-    entry.goneNanos = context.nowNanos();
+    entry.sinceNanos = context.nowNanos();
     context.appendToSnapshot("not-alive: " + node.name());
     if (announced || entry.member.status() == MemberStatus.LEAVING) {
       entry.set(entry.member.with(MemberStatus.LEFT));
@@ -182,10 +184,14 @@ final class Members {
     entry.statusTime = intent.time();
     entry.rejoining = isGone(entry);
     if (entry.member.status() == MemberStatus.LEAVING) { // It restarted instead.
-      entry.set(entry.member.with(MemberStatus.ALIVE));
-      context.publish(new PoolEvent.Updated(entry.member));
+      stays(entry);
     }
     return true;
+  }
+
+  private void stays(Entry entry) {
+    entry.set(entry.member.with(MemberStatus.ALIVE));
+    context.publish(new PoolEvent.Updated(entry.member));
   }
 
   /// @param leaving whether this member is leaving, so that an intent of its own is genuine
@@ -212,6 +218,7 @@ final class Members {
     entry.rejoining = false;
     switch (entry.member.status()) {
       case ALIVE -> {
+        entry.sinceNanos = context.nowNanos();
         entry.set(entry.member.with(MemberStatus.LEAVING));
         if (intent.prune()) {
           pruneLater(entry);
@@ -266,17 +273,25 @@ final class Members {
   }
 
   /// Removes members that have been gone for long, and early intents whose member never joined.
+  ///
+  /// A leave takes seconds. A member that is still there long after its intent has joined at the
+  /// time of a `force-leave`. If both broadcasts were lost, no state exchange corrects that.
   void reap() {
     long now = context.nowNanos();
     long intentNanos = context.config.intentTimeout().toNanos();
     earlyIntents.values().removeIf(intent -> now - intent.receivedNanos() > intentNanos);
+    for (Entry entry : byName.values()) {
+      if (entry.member.status() == MemberStatus.LEAVING && now - entry.sinceNanos > intentNanos) {
+        stays(entry);
+      }
+    }
     for (Entry entry : new ArrayList<>(gone)) {
       long timeoutNanos =
           (entry.member.status() == MemberStatus.LEFT
                   ? context.config.tombstoneTimeout()
                   : context.config.reconnectTimeout(entry.member))
               .toNanos();
-      if (now - entry.goneNanos > timeoutNanos) {
+      if (now - entry.sinceNanos > timeoutNanos) {
         reap(entry);
       }
     }

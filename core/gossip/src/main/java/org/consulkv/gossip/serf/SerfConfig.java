@@ -17,7 +17,8 @@ import org.consulkv.gossip.swim.SwimConfig;
 /// @param reconnectTimeout time after which a failed member is removed
 /// @param ownReconnectTimeout a member's own setting, which overrides `reconnectTimeout`
 /// @param tombstoneTimeout time after which a member that left is removed
-/// @param intentTimeout how long intents of unknown members are stored
+/// @param intentTimeout how long intents of unknown members are stored, and a member that does not
+///   go counts as leaving
 /// @param broadcastTimeout how long a leaving member tries to announce that it leaves
 /// @param leavePropagateDelay how long it then waits until others have propagated that
 /// @param buffer how many of the latest event and query times are remembered to detect duplicates

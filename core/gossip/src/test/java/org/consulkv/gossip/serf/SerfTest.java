@@ -259,6 +259,24 @@ class SerfTest {
     assertThat(host.sees(other)).isEqualTo(MemberStatus.LEAVING);
   }
 
+  @Test
+  void aMemberThatHasMissedItsForcedLeaveDoesNotStayLeaving() {
+    var pool = settled(new Gen(1, 1), 2);
+    Host host = pool.hosts.getFirst();
+    Host other = pool.hosts.getLast();
+    pool.cutOff(host);
+    receive(host, new SerfMessage.LeaveIntent(50, other.name, false));
+    receive(other, new SerfMessage.JoinIntent(50, other.name));
+    pool.run(ofSeconds(2));
+    pool.heal();
+    pool.run(ofMinutes(1));
+    assertThat(host.sees(other)).isEqualTo(MemberStatus.LEAVING);
+
+    pool.run(ofMinutes(5));
+
+    assertThat(host.sees(other)).isEqualTo(MemberStatus.ALIVE);
+  }
+
   /// A chain of relays could be so long that it overflows the stack.
   @SeededTest(runs = 1)
   void dropsARelayWithinARelay(Gen gen) {
