@@ -52,7 +52,7 @@ final class AgentCommands implements AgentRuntime {
           .filter(
               flag -> String.valueOf(e.getMessage()).matches("(?s).*\\b" + flag.path() + "\\b.*"))
           .filter(flag -> flag.section() != AgentFlag.Section.COMPATIBILITY)
-          .filter(_ -> !String.valueOf(e.getMessage()).startsWith("failed to parse"))
+          .filter(_ -> !e.isUnparsable())
           .limit(3)
           .forEach(flag ->
               terminal.hint(

@@ -306,7 +306,7 @@ final class FakeAgent implements Agent {
             0,
             1,
             new DiagnosticsCalls.Protection("", false, false, false, false),
-            new DiagnosticsCalls.Disk("", 0, 0, 0, "", 0),
+            new DiagnosticsCalls.Disk("", 0, 0, 0, "", 0, ""),
             new DiagnosticsCalls.Replica(true, true, 1, 0, 0, 0, 0, false, List.of(), List.of(), 0),
             new DiagnosticsCalls.Backups(0, 0, "", 0),
             List.of(),

@@ -1,15 +1,21 @@
 package org.consulkv.ports;
 
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Errors of futures.
 public final class AsyncErrors {
+  /// Causes may form a cycle.
+  private static final int MAX_CAUSES = 16;
+
   private AsyncErrors() {}
 
   /// Returns `derived`, whose end or cancellation also cancels the future that it depends on.
@@ -27,6 +33,15 @@ public final class AsyncErrors {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()
         : failure;
+  }
+
+  /// Returns the first exception of a type among a failure and its causes.
+  public static <T extends Throwable> Optional<T> find(Throwable failure, Class<T> type) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
   }
 
   /// Returns the future of a call, or a failed one if the call throws.

@@ -16,6 +16,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -31,6 +32,8 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLHandshakeException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.net.SourceAddress;
+import org.consulkv.base.tls.CertificateRefusal;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcClient.PeerCheck;
 import org.consulkv.ports.rpc.RpcException;
@@ -70,7 +73,7 @@ final class RpcConnection {
   private String failure = "the connection is closed";
 
   /// Set if the other machine has refused the connection.
-  private @Nullable ConnectException refusal;
+  private @Nullable IOException refusal;
 
   private long lastId;
   private long lastUseNanos = System.nanoTime();
@@ -222,7 +225,7 @@ final class RpcConnection {
                   if (reached) {
                     HandshakeFailures.OUTGOING.log(to, done.cause());
                   }
-                  end("TLS handshake failed: " + HandshakeFailures.reason(done.cause()));
+                  handshakeFailed(done.cause());
                 }
               });
     }
@@ -231,6 +234,18 @@ final class RpcConnection {
         .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED_WRITES, true))
         .addLast(new LengthFieldBasedFrameDecoder(limits.messageBytes() + 1024, 0, 4, 0, 4))
         .addLast(new ResponseHandler());
+  }
+
+  /// Calls do not get the original cause, whose message may contain a request with its token.
+  private void handshakeFailed(Throwable cause) {
+    if (closed) {
+      return;
+    }
+    String error = "TLS handshake failed: " + HandshakeFailures.reason(cause);
+    refusal =
+        new SSLHandshakeException(
+            error, AsyncErrors.find(cause, CertificateRefusal.class).orElse(null));
+    end(error);
   }
 
   private void connected() {

@@ -32,6 +32,7 @@ import org.consulkv.dns.DnsServer;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
+import org.consulkv.environment.process.ServerPort;
 import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
 import org.consulkv.limits.process.ProcessResources;
@@ -399,8 +400,7 @@ public final class EmbeddedAgent implements AutoCloseable {
         } catch (ConfigException e) {
           throw new IllegalArgumentException(e.getMessage(), e);
         } catch (IOException | AgentException e) {
-          if (attempt == BIND_ATTEMPTS
-              || !String.valueOf(e.getMessage()).contains("already in use")) {
+          if (attempt == BIND_ATTEMPTS || !ServerPort.isInUse(e)) {
             throw new IllegalStateException("cannot start the agent: " + e.getMessage(), e);
           }
         }

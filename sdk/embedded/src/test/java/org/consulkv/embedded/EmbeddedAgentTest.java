@@ -9,6 +9,8 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.consulkv.environment.process.ServerPort;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -115,6 +118,19 @@ class EmbeddedAgentTest {
           .hasMessageContaining("already in use");
     }
     EmbeddedAgent.builder().config(serverPort).start().close();
+  }
+
+  /// A start with random ports is repeated for this cause.
+  @Test
+  void keepsTheCauseOfAPortInUse() throws IOException {
+    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      for (String port : List.of("http", "dns", "server", "serf_lan")) {
+        String setting = "ports { " + port + " = " + taken.getLocalPort() + " }";
+        assertThatThrownBy(EmbeddedAgent.builder().config(setting)::start)
+            .as(port)
+            .matches(ServerPort::isInUse);
+      }
+    }
   }
 
   /// The agents get a class loader of their own, so that the test also sees the effects of static

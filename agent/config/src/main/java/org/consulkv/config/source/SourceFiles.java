@@ -56,7 +56,7 @@ public final class SourceFiles {
       boolean showLines = text.strip().indexOf('\n') >= 0;
       return ConfigDecoder.decode(schema, name, showLines, tree);
     } catch (SyntaxException e) {
-      throw new ConfigException("failed to parse " + name + ": " + e.getMessage());
+      throw ConfigException.unparsable(name, String.valueOf(e.getMessage()));
     }
   }
 

@@ -28,12 +28,20 @@ public final class ServerPort {
   /// already in use`.
   public static String bindError(String address, IOException reason) {
     String message = String.valueOf(reason.getMessage());
-    boolean inUse = message.contains("Address already in use");
     return String.format(
         Locale.ROOT,
         "listen tcp %s: bind: %s",
         address,
-        inUse ? "address already in use" : Ascii.lower(message));
+        isInUse(reason) ? "address already in use" : Ascii.lower(message));
+  }
+
+  /// Whether a listener has failed because its address is in use. Only the text of the system, in
+  /// the root cause, says so: Netty's native transport throws no [BindException].
+  public static boolean isInUse(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause != null
+        ? isInUse(cause)
+        : String.valueOf(failure.getMessage()).contains("Address already in use");
   }
 
   private static ServerSocket bind(String host, int port) {

@@ -21,6 +21,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.gossip.wire.KeyMismatchException;
 import org.consulkv.membership.AddressFinder;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.MemberEvent;
@@ -70,7 +71,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final RandomSource randomSource;
   private final Executor mayBlock;
 
-  private final Map<String, String> joinErrors = new TreeMap<>(); // guarded by itself
+  private final Map<String, AgentException> joinErrors = new TreeMap<>(); // guarded by itself
 
   private ClusterMembership(
       AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
@@ -261,7 +262,7 @@ public final class ClusterMembership implements AutoCloseable {
           if (joinErrors.size() >= MAX_JOIN_ERRORS) {
             joinErrors.clear();
           }
-          joinErrors.put(address, String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip());
+          joinErrors.put(address, e);
         }
       }
       throw e;
@@ -310,11 +311,24 @@ public final class ClusterMembership implements AutoCloseable {
 
   /// The latest errors of joining the LAN pool; empty while another member is alive.
   public String joinError() {
+    return String.join(
+        "; ",
+        joinErrors().stream()
+            .map(e -> String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip())
+            .toList());
+  }
+
+  /// Whether one of the errors of [#joinError] suggests that this agent has the wrong gossip key.
+  public boolean hasOtherGossipKey() {
+    return joinErrors().stream().anyMatch(e -> e.getCause() instanceof KeyMismatchException);
+  }
+
+  private List<AgentException> joinErrors() {
     if (hasOthers()) {
-      return "";
+      return List.of();
     }
     synchronized (joinErrors) {
-      return String.join("; ", joinErrors.values());
+      return List.copyOf(joinErrors.values());
     }
   }
 

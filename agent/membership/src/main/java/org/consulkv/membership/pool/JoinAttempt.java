@@ -1,9 +1,12 @@
 package org.consulkv.membership.pool;
 
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -11,6 +14,9 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.environment.AgentException;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.gossip.wire.KeyMismatchException;
+import org.consulkv.ports.AsyncErrors;
+import org.jspecify.annotations.Nullable;
 
 /// One attempt to join a list of agents.
 ///
@@ -19,6 +25,7 @@ final class JoinAttempt {
   private final GossipPool pool;
   private final KnownMembers known;
   private final List<String> failures = new ArrayList<>();
+  private @Nullable KeyMismatchException keyMismatch;
   private int joined;
 
   /// The treatment of an address that belongs to a running member of this agent's pool.
@@ -39,7 +46,8 @@ final class JoinAttempt {
   ///
   /// @param resolved receives the address of each agent before any is contacted
   /// @return their number, without this agent itself
-  /// @throws AgentException if there are none, with the reason for each address
+  /// @throws AgentException if there are none, with the reason for each address. Its cause is a
+  ///   [KeyMismatchException] if that is one of them.
   static int join(
       GossipPool pool, List<String> addresses, KnownMembers known, Consumer<Address> resolved) {
     JoinAttempt attempt = new JoinAttempt(pool, known);
@@ -48,7 +56,7 @@ final class JoinAttempt {
     all.forEach(resolved);
     all.forEach(attempt::join);
     if (attempt.joined == 0 && !self) {
-      throw new AgentException(attempt.message());
+      throw attempt.failure();
     }
     return attempt.joined;
   }
@@ -60,7 +68,7 @@ final class JoinAttempt {
     JoinAttempt attempt = new JoinAttempt(pool, KnownMembers.JOIN);
     attempt.join(address);
     if (attempt.joined == 0) {
-      throw new AgentException(attempt.message());
+      throw attempt.failure();
     }
   }
 
@@ -83,32 +91,36 @@ final class JoinAttempt {
       boolean skipped = known == KnownMembers.SKIP && pool.introduceTo(address).join();
       joined += skipped ? 1 : pool.join(List.of(address), true).join();
     } catch (CompletionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      failures.add(
-          "Failed to join "
-              + address
-              + ": "
-              + describe(address, String.valueOf(cause.getMessage())));
+      // The pool's error names the address again, and has the reason as its cause.
+      Throwable failure = AsyncErrors.cause(e);
+      Throwable reason = Objects.requireNonNullElse(failure.getCause(), failure);
+      AsyncErrors.find(reason, KeyMismatchException.class).ifPresent(it -> keyMismatch = it);
+      failures.add("Failed to join " + address + ": " + describe(address, reason));
     }
   }
 
-  private static String describe(Address address, String message) {
-    String text = Ascii.lower(message);
+  private static String describe(Address address, Throwable reason) {
+    String message = String.valueOf(reason.getMessage());
+    // A failure to connect ends with the text of the system or of Netty.
+    String text = reason instanceof ConnectException ? Ascii.lower(message) : "";
     if (text.contains("refused:") || text.contains("connection refused")) {
       return "dial tcp " + address + ": connect: connection refused";
-    } else if (text.contains("timed out")) {
+    } else if (reason instanceof SocketTimeoutException || text.contains("timed out")) {
       return "dial tcp " + address + ": i/o timeout";
     } else if (text.contains("no route")) {
       return "dial tcp " + address + ": connect: no route to host";
     }
-    return message.substring(message.indexOf(": ") + 1).strip();
+    return message.strip();
   }
 
-  private String message() {
+  private AgentException failure() {
     StringBuilder text = new StringBuilder();
     text.append(failures.size()).append(failures.size() == 1 ? " error" : " errors");
     text.append(" occurred:\n");
     failures.forEach(failure -> text.append("\t* ").append(failure).append('\n'));
-    return text.append('\n').toString();
+    String message = text.append('\n').toString();
+    return keyMismatch == null
+        ? new AgentException(message)
+        : new AgentException(message, keyMismatch);
   }
 }

@@ -96,7 +96,9 @@ class JoinAttemptTest {
     second.close();
 
     assertThatThrownBy(() -> join(client, KnownMembers.SKIP, second))
-        .isInstanceOf(AgentException.class);
+        .isInstanceOf(AgentException.class)
+        .hasMessageContaining("dial tcp " + second.address() + ": connect: connection refused")
+        .hasNoCause();
   }
 
   /// Only a join announces that a member which had left is back.

@@ -77,7 +77,7 @@ public final class QueryFailover {
       var _ = send(datacenter, read, token); // only finds out whether the outage has ended
     }
     return CompletableFuture.failedFuture(
-        new ApiException(ErrorKind.REFUSED, "No path to datacenter"));
+        new ApiException(ErrorKind.NO_SERVER, "No path to datacenter"));
   }
 
   private CompletableFuture<Indexed<InstanceSet>> send(

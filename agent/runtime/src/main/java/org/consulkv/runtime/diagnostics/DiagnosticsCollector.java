@@ -13,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.limits.queuing.WorkerThreads;
@@ -47,9 +46,6 @@ public final class DiagnosticsCollector implements Diagnostics {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
-
-  /// The gossip protocol reports errors only as text.
-  private static final Pattern OTHER_GOSSIP_KEY = Pattern.compile("could decrypt|gossip key");
 
   private final Supplier<AgentConfig> config;
   private final Optional<Server> server;
@@ -148,7 +144,7 @@ public final class DiagnosticsCollector implements Diagnostics {
 
   private List<String> ownFaults() {
     List<String> faults = new ArrayList<>();
-    if (OTHER_GOSSIP_KEY.matcher(links.cluster().joinError()).find()) {
+    if (links.cluster().hasOtherGossipKey()) {
       faults.add("gossip-key");
     }
     if (server.isEmpty() && links.verified().servers().isEmpty()) {
@@ -193,8 +189,8 @@ public final class DiagnosticsCollector implements Diagnostics {
     CompletableFuture<List<Link>> reached = links.probe(PROBE_TIMEOUT);
     String hangs = "no answer within " + PROBE_TIMEOUT.toSeconds() + " s";
     CompletableFuture<Disk> measured =
-        disk.map(probe -> inTime(probe.measure(), probe.failed(hangs)))
-            .orElseGet(() -> completedFuture(new Disk("", 0, 0, 0, "", 0)));
+        disk.map(probe -> inTime(probe.measure(), probe.failed("hung", hangs)))
+            .orElseGet(() -> completedFuture(new Disk("", 0, 0, 0, "", 0, "")));
     CompletableFuture<String> agentToken =
         inTime(tokens.agent(now.node().name()), TokenProbe.UNCONFIRMED);
     CompletableFuture<String> dnsToken =

@@ -50,8 +50,9 @@ final class DiskProbe {
     return latest.copy();
   }
 
-  Disk failed(String error) {
-    return new Disk(directory.toString(), 0, 0, 0, error, 0);
+  /// @param fault the kind of the error
+  Disk failed(String fault, String error) {
+    return new Disk(directory.toString(), 0, 0, 0, error, 0, fault);
   }
 
   private Disk read() {
@@ -64,9 +65,10 @@ final class DiskProbe {
           store.getUsableSpace(),
           syncMicros,
           "",
-          repairedMillis());
+          repairedMillis(),
+          "");
     } catch (IOException e) {
-      return failed(FileErrors.describe(e));
+      return failed("io", FileErrors.describe(e));
     }
   }
 

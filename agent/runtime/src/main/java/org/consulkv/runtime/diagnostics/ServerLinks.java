@@ -17,8 +17,10 @@ import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import javax.net.ssl.SSLException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.tls.CertificateRefusal;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.pool.ClusterMembership;
@@ -48,6 +50,11 @@ public record ServerLinks(
 
   /// Shorter than the time after which TCP repeats its first packet.
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+
+  private static final String EXPIRED = "certificate-expired";
+
+  /// Both are empty if the call has succeeded.
+  private record CallError(String fault, String text) {}
 
   private record Connections(String error, int attempts, int lost, long fastestMicros) {}
 
@@ -91,13 +98,24 @@ public record ServerLinks(
   /// Whether TLS refuses a server for the dates of its certificate.
   CompletableFuture<Boolean> anyCertificateExpired(Duration timeout) {
     return all(others().stream().map(server -> callError(server, timeout)).toList())
-        .thenApply(
-            errors -> errors.stream().anyMatch(it -> it.contains("certificate has expired")));
+        .thenApply(errors -> errors.stream().anyMatch(it -> it.fault().equals(EXPIRED)));
   }
 
-  private CompletableFuture<String> callError(Member server, Duration timeout) {
+  private CompletableFuture<CallError> callError(Member server, Duration timeout) {
     return rpc.call(address(server, serverPort(server)), DESCRIBE.name(), Bytes.EMPTY, timeout)
-        .handle((_, failure) -> failure == null ? "" : reason(failure));
+        .handle((_, failure) ->
+            failure == null
+                ? new CallError("", "")
+                : new CallError(fault(failure), reason(failure)));
+  }
+
+  private static String fault(Throwable failure) {
+    if (AsyncErrors.find(failure, CertificateRefusal.class)
+        .filter(it -> it.reason() == CertificateRefusal.Reason.EXPIRED)
+        .isPresent()) {
+      return EXPIRED;
+    }
+    return AsyncErrors.find(failure, SSLException.class).isPresent() ? "tls" : "other";
   }
 
   private List<Member> others() {
@@ -112,7 +130,7 @@ public record ServerLinks(
   }
 
   private CompletableFuture<Link> probe(Member server, Duration timeout) {
-    CompletableFuture<String> call = callError(server, timeout);
+    CompletableFuture<CallError> call = callError(server, timeout);
     CompletableFuture<Connections> gossip =
         CompletableFuture.supplyAsync(
             () -> measure(address(server, server.port()), timeout), Thread::startVirtualThread);
@@ -123,12 +141,13 @@ public record ServerLinks(
                 server.name(),
                 server.status() == FAILED,
                 AddressFormat.hostPort(server.address(), serverPort(server)),
-                callError,
+                callError.text(),
                 AddressFormat.hostPort(server.address(), server.port()),
                 connections.error(),
                 connections.attempts(),
                 connections.lost(),
-                connections.fastestMicros()));
+                connections.fastestMicros(),
+                callError.fault()));
   }
 
   /// The other kernel accepts a connection, so a busy server does not look like a bad network.

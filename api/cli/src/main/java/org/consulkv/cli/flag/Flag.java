@@ -175,11 +175,9 @@ public final class Flag {
     try {
       Duration _ = GoDuration.parse(value);
       return "";
-    } catch (IllegalArgumentException e) {
+    } catch (GoDuration.FormatException e) {
       // The conformance tests compare this whole text, which precedes the help.
-      String recorded = "time: invalid duration " + Quoting.go(value);
-      String message = String.valueOf(e.getMessage());
-      return message.startsWith(recorded) ? recorded : message;
+      return e.isAboutUnit() ? String.valueOf(e.getMessage()) : e.phrase();
     }
   }
 }

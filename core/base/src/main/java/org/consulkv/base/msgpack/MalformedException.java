@@ -1,7 +1,7 @@
 package org.consulkv.base.msgpack;
 
 /// Thrown for messages that do not follow the protocol. The receiver drops such messages.
-public final class MalformedException extends Exception {
+public class MalformedException extends Exception {
   private final boolean truncated;
 
   public MalformedException(String message) {

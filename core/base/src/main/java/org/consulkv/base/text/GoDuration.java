@@ -26,8 +26,30 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /// @throws IllegalArgumentException with the phrase of Go's message, such as `time: missing unit
-  ///   in duration "10"`, and [#SYNTAX]
+  /// A text that is no duration.
+  public static final class FormatException extends IllegalArgumentException {
+    private final String phrase;
+    private final boolean aboutUnit;
+
+    private FormatException(String phrase, boolean aboutUnit) {
+      super(phrase + ": expected " + SYNTAX);
+      this.phrase = phrase;
+      this.aboutUnit = aboutUnit;
+    }
+
+    /// Go's message, without [#SYNTAX].
+    public String phrase() {
+      return phrase;
+    }
+
+    /// Whether a unit is missing or unknown.
+    public boolean isAboutUnit() {
+      return aboutUnit;
+    }
+  }
+
+  /// @throws FormatException with the phrase of Go's message, such as `time: missing unit in
+  ///   duration "10"`, and [#SYNTAX]
   public static Duration parse(String text) {
     String rest = text;
     boolean negative = rest.startsWith("-");
@@ -47,12 +69,12 @@ public final class GoDuration {
       rest = rest.substring(numberEnd);
       int unitEnd = unitEnd(rest);
       if (unitEnd == 0) {
-        throw refused("missing unit in", text);
+        throw badUnit("missing unit in", text);
       }
       String unit = rest.substring(0, unitEnd);
       Long unitNanos = UNIT_NANOS.get(unit);
       if (unitNanos == null) {
-        throw refused("unknown unit " + Quoting.go(unit) + " in", text);
+        throw badUnit("unknown unit " + Quoting.go(unit) + " in", text);
       }
       try {
         nanos = Math.addExact(nanos, nanos(number, unitNanos, negative ? -1 : 1));
@@ -145,12 +167,11 @@ public final class GoDuration {
     return Math.addExact(Math.multiplyExact(whole, unitNanos), sign * fraction);
   }
 
-  private static IllegalArgumentException invalid(String text) {
-    return refused("invalid", text);
+  private static FormatException invalid(String text) {
+    return new FormatException("time: invalid duration " + Quoting.go(text), false);
   }
 
-  private static IllegalArgumentException refused(String problem, String text) {
-    return new IllegalArgumentException(
-        "time: " + problem + " duration " + Quoting.go(text) + ": expected " + SYNTAX);
+  private static FormatException badUnit(String problem, String text) {
+    return new FormatException("time: " + problem + " duration " + Quoting.go(text), true);
   }
 }

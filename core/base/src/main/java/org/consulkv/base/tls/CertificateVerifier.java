@@ -27,6 +27,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.consulkv.base.tls.CertificateRefusal.Reason;
 
 /// Verifies the certificates of peers as Go does, with Go's phrases in errors. The JDK builds and
 /// validates the path (RFC 5280), from intermediates in any order.
@@ -42,7 +43,7 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
   private static final int KEY_CERT_SIGN = 5;
-  private static final String UNKNOWN_AUTHORITY = "x509: certificate signed by unknown authority";
+  private static final String UNKNOWN_AUTHORITY = "certificate signed by unknown authority";
 
   /// Bounds the search for a path; later certificates of a chain are ignored.
   private static final int MAX_CERTIFICATES = 10;
@@ -55,7 +56,7 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
 
   private void verify(X509Certificate[] presented, String usage) throws CertificateException {
     if (presented.length == 0) {
-      throw new CertificateException("x509: no certificate");
+      throw new CertificateRefusal(Reason.UNTRUSTED, "no certificate");
     }
     List<X509Certificate> chain =
         List.of(presented).subList(0, Math.min(presented.length, MAX_CERTIFICATES));
@@ -64,7 +65,7 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
     if (authorities.contains(leaf)) {
       return;
     }
-    List<String> problems = new ArrayList<>();
+    List<CertificateException> problems = new ArrayList<>();
     List<X509Certificate> intermediates = usable(chain.subList(1, chain.size()), usage, problems);
     intermediates.add(leaf);
     for (X509Certificate root : usable(issuersOf(chain), usage, problems)) {
@@ -72,10 +73,13 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
         requirePath(leaf, intermediates, root);
         return;
       } catch (GeneralSecurityException e) {
-        problems.add(UNKNOWN_AUTHORITY + " (" + subject(root) + ": " + e.getMessage() + ")");
+        String detail = " (" + subject(root) + ": " + e.getMessage() + ")";
+        problems.add(new CertificateRefusal(Reason.UNTRUSTED, UNKNOWN_AUTHORITY + detail));
       }
     }
-    throw new CertificateException(problems.isEmpty() ? UNKNOWN_AUTHORITY : problems.getFirst());
+    throw problems.isEmpty()
+        ? new CertificateRefusal(Reason.UNTRUSTED, UNKNOWN_AUTHORITY)
+        : problems.getFirst();
   }
 
   /// The authorities that a chain names as issuers.
@@ -86,14 +90,14 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
 
   /// Leaves out unusable certificates, such as an expired one beside its successor.
   private static List<X509Certificate> usable(
-      List<X509Certificate> candidates, String usage, List<String> problems) {
+      List<X509Certificate> candidates, String usage, List<CertificateException> problems) {
     List<X509Certificate> usable = new ArrayList<>();
     for (X509Certificate candidate : candidates) {
       try {
         requireUsable(candidate, usage);
         usable.add(candidate);
       } catch (CertificateException e) {
-        problems.add(String.valueOf(e.getMessage()));
+        problems.add(e);
       }
     }
     return usable;
@@ -104,8 +108,9 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
     try {
       certificate.checkValidity();
     } catch (CertificateExpiredException | CertificateNotYetValidException _) {
-      throw new CertificateException(
-          "x509: certificate has expired or is not yet valid: "
+      throw new CertificateRefusal(
+          Reason.EXPIRED,
+          "certificate has expired or is not yet valid: "
               + subject(certificate)
               + " is valid from "
               + certificate.getNotBefore().toInstant()
@@ -113,13 +118,14 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
               + certificate.getNotAfter().toInstant());
     }
     if (certificate.hasUnsupportedCriticalExtension()) {
-      throw new CertificateException(
-          "x509: unhandled critical extension in " + subject(certificate));
+      throw new CertificateRefusal(
+          Reason.UNTRUSTED, "unhandled critical extension in " + subject(certificate));
     }
     List<String> usages = certificate.getExtendedKeyUsage();
     if (usages != null && !usages.contains(usage) && !usages.contains(ANY_USAGE)) {
-      throw new CertificateException(
-          "x509: certificate specifies an incompatible key usage: "
+      throw new CertificateRefusal(
+          Reason.UNTRUSTED,
+          "certificate specifies an incompatible key usage: "
               + subject(certificate)
               + (usage.equals(SERVER_AUTH) ? " lacks serverAuth" : " lacks clientAuth"));
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.StandardConstants;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.tls.CertificateRefusal.Reason;
 
 /// Host names in TLS, by Go's rules. A name may contain underscores and end with a dot, a wildcard
 /// stands for the whole first label, and the common name of a certificate never counts.
@@ -38,15 +39,15 @@ public final class HostNames {
     boolean isAddress = address(host).isPresent();
     List<String> names = names(certificate, isAddress ? IP_ADDRESS : DNS_NAME);
     if (!names.isEmpty()) {
-      throw new CertificateException(
-          "x509: certificate is valid for " + String.join(", ", names) + ", not " + host);
+      throw new CertificateRefusal(
+          Reason.WRONG_NAME,
+          "certificate is valid for " + String.join(", ", names) + ", not " + host);
     }
-    throw new CertificateException(
+    throw new CertificateRefusal(
+        Reason.WRONG_NAME,
         isAddress
-            ? "x509: cannot validate certificate for "
-                + host
-                + " because it doesn't contain any IP SANs"
-            : "x509: certificate is not valid for any names, but wanted to match "
+            ? "cannot validate certificate for " + host + " because it doesn't contain any IP SANs"
+            : "certificate is not valid for any names, but wanted to match "
                 + host
                 + "; it needs a subject alternative name, the common name does not count");
   }

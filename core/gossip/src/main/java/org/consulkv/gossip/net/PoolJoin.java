@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ final class PoolJoin {
 
   private final List<String> failures = new ArrayList<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
+  private @Nullable Throwable lastFailure;
   private int reached;
 
   private PoolJoin(
@@ -95,6 +97,7 @@ final class PoolJoin {
             reached++;
             logRejoin("serf: re-joined to previously known node", next);
           } else {
+            lastFailure = AsyncErrors.cause(failure);
             failures.add("Failed to join " + next.host() + ": " + GossipLoop.reason(failure));
           }
           next();
@@ -113,7 +116,7 @@ final class PoolJoin {
       loop.joined();
       result.complete(reached);
     } else {
-      result.completeExceptionally(new IOException(String.join("; ", failures)));
+      result.completeExceptionally(new IOException(String.join("; ", failures), lastFailure));
     }
   }
 }

@@ -25,6 +25,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.gossip.wire.KeyMismatchException;
 import org.consulkv.gossip.wire.StreamAssembler;
 import org.consulkv.gossip.wire.StreamMessage;
 import org.consulkv.limits.memory.HeapShare;
@@ -158,6 +160,8 @@ final class StreamExchanges {
 
   /// Reads one message, with a time limit.
   private abstract static class MessageReader extends ChannelInboundHandlerAdapter {
+    private static final String CLOSED = "connection closed by the other side";
+
     private final MessageCodec codec;
     private final Duration limit;
     private final StreamAssembler assembler = new StreamAssembler(LIMIT_BYTES);
@@ -174,16 +178,16 @@ final class StreamExchanges {
 
     abstract void complete(ChannelHandlerContext context, StreamMessage message);
 
-    abstract void failed(ChannelHandlerContext context, String reason);
+    abstract void failed(ChannelHandlerContext context, IOException reason);
 
     /// The message is malformed, or not encrypted with a key of this member.
-    void rejected(ChannelHandlerContext context, String reason) {
+    void rejected(ChannelHandlerContext context, IOException reason) {
       failed(context, reason);
     }
 
     /// Why the other side probably closed the connection before it sent anything.
-    String closedEarlyReason() {
-      return "connection closed by the other side";
+    IOException closedEarlyReason() {
+      return new IOException(CLOSED);
     }
 
     @Override
@@ -193,7 +197,7 @@ final class StreamExchanges {
           context
               .executor()
               .schedule(
-                  () -> end(context, "timed out reading the message"),
+                  () -> end(context, new SocketTimeoutException("timed out reading the message")),
                   limit.toNanos(),
                   NANOSECONDS);
     }
@@ -224,13 +228,13 @@ final class StreamExchanges {
       } catch (MalformedException e) {
         if (!finished) {
           finish();
-          rejected(context, String.valueOf(e.getMessage()));
+          rejected(context, new IOException(e.getMessage(), e));
           context.close();
         }
       }
     }
 
-    private void end(ChannelHandlerContext context, String reason) {
+    private void end(ChannelHandlerContext context, IOException reason) {
       if (!finished) {
         finish();
         failed(context, reason);
@@ -250,7 +254,7 @@ final class StreamExchanges {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      end(context, started ? "connection closed by the other side" : closedEarlyReason());
+      end(context, started ? new IOException(CLOSED) : closedEarlyReason());
     }
 
     @Override
@@ -259,13 +263,13 @@ final class StreamExchanges {
       context.close();
     }
 
-    private String reason(Throwable cause) {
+    private IOException reason(Throwable cause) {
       if (cause instanceof ReadTimeoutException) {
-        return "timed out waiting for the other side";
+        return new SocketTimeoutException("timed out waiting for the other side");
       }
       return cause instanceof IOException && !started
           ? closedEarlyReason()
-          : String.valueOf(cause.getMessage());
+          : new IOException(String.valueOf(cause.getMessage()), cause);
     }
   }
 
@@ -319,15 +323,15 @@ final class StreamExchanges {
       }
 
       @Override
-      void failed(ChannelHandlerContext context, String reason) {
+      void failed(ChannelHandlerContext context, IOException reason) {
         LOG.atDebug()
-            .addKeyValue("error", reason)
+            .addKeyValue("error", reason.getMessage())
             .addKeyValue("address", from)
             .log("memberlist: failed to receive");
       }
 
       @Override
-      void rejected(ChannelHandlerContext context, String reason) {
+      void rejected(ChannelHandlerContext context, IOException reason) {
         if (loggedRecently) {
           failed(context, reason);
           return;
@@ -337,7 +341,7 @@ final class StreamExchanges {
             .executor()
             .schedule(() -> loggedRecently = false, LOG_INTERVAL_SECONDS, TimeUnit.SECONDS);
         LOG.atError()
-            .addKeyValue("error", reason)
+            .addKeyValue("error", reason.getMessage())
             .addKeyValue("address", from)
             .log("memberlist: failed to receive");
       }
@@ -360,13 +364,15 @@ final class StreamExchanges {
     }
 
     @Override
-    String closedEarlyReason() {
-      return "closed without a response; check that both agents have the same gossip key (encrypt)";
+    IOException closedEarlyReason() {
+      String reason =
+          "closed without a response; check that both agents have the same gossip key (encrypt)";
+      return new IOException(reason, new KeyMismatchException(reason));
     }
 
     @Override
-    void failed(ChannelHandlerContext context, String reason) {
-      answer.completeExceptionally(new IOException(reason));
+    void failed(ChannelHandlerContext context, IOException reason) {
+      answer.completeExceptionally(reason);
     }
   }
 }

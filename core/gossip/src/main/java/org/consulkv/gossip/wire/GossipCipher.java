@@ -66,7 +66,7 @@ public final class GossipCipher {
         throw new IllegalStateException("AES-GCM", e);
       }
     }
-    throw new MalformedException(
+    throw new KeyMismatchException(
         "No installed keys could decrypt the message; check that all agents have the same gossip"
             + " key (encrypt)");
   }

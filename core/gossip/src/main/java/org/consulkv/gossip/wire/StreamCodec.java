@@ -97,7 +97,7 @@ public final class StreamCodec {
     }
     boolean encrypted = bytes.at(0) == MessageTypes.ENCRYPTED;
     if (encrypted ? keys.isEmpty() : strict && !keys.isEmpty()) {
-      throw new MalformedException(
+      throw new KeyMismatchException(
           encrypted
               ? "Remote state is encrypted and encryption is not configured; set the gossip key"
                   + " (encrypt) on this agent"

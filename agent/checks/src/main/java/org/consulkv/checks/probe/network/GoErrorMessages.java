@@ -8,6 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.tls.CertificateRefusal;
 import org.consulkv.checks.probe.ProbeException;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ public final class GoErrorMessages {
       root = next;
     }
     String message = message(root);
-    if (message.startsWith("x509: ")) {
+    if (root instanceof CertificateRefusal) {
       return message;
     } else if (Ascii.lower(message).contains("not an ssl/tls record")) {
       return "tls: first record does not look like a TLS handshake";

@@ -40,7 +40,8 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("FreeBytes")
           .field("SyncMicros")
           .field("RepairedMillis")
-          .field("Error");
+          .field("Error")
+          .field("Fault");
   private static final JsonMapping<Replica> REPLICA =
       JsonMapping.of(Replica.class)
           .field("Leader")
@@ -72,6 +73,7 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("Failed")
           .field("ServerAddress")
           .field("ServerError")
+          .field("ServerFault")
           .field("GossipAddress")
           .field("GossipError")
           .field("Attempts")

@@ -17,6 +17,8 @@ import java.util.function.Consumer;
 /// Threading: confined to one thread.
 final class Reachability {
 
+  private static final String EXPIRED = "certificate-expired";
+  private static final String TLS = "tls";
   private static final int SLOW_MILLIS = 50;
 
   /// A pause of the measuring process can explain one.
@@ -32,6 +34,17 @@ final class Reachability {
   private record Link(String from, Fact probe) {
     String callError() {
       return probe.text("ServerError");
+    }
+
+    /// The kind of [#callError]. Only a server of release 2.1 sends the text without it.
+    String callFault() {
+      String fault = probe.text("ServerFault");
+      if (!fault.isEmpty()) {
+        return fault;
+      } else if (callError().contains("certificate has expired")) {
+        return EXPIRED;
+      }
+      return callError().contains("TLS") ? TLS : "";
     }
 
     boolean connects() {
@@ -58,7 +71,7 @@ final class Reachability {
     for (Fact agent : agents) {
       String node = agent.text("Node");
       answered.add(node);
-      if (agent.texts("Faults").contains("certificate-expired")) {
+      if (agent.texts("Faults").contains(EXPIRED)) {
         expired.add(node);
       }
       for (Fact probe : agent.objects("Links")) {
@@ -67,11 +80,6 @@ final class Reachability {
             .add(new Link(node, probe));
       }
     }
-  }
-
-  /// Whether an error of TLS says that the dates of the peer's certificate were refused.
-  private static boolean isExpiry(String error) {
-    return error.contains("certificate has expired");
   }
 
   /// Returns the names and the addresses of the servers whose failure is explained.
@@ -92,7 +100,7 @@ final class Reachability {
     if (expired.contains(server)) {
       return true; // reported with its certificates
     }
-    if (links.stream().anyMatch(link -> isExpiry(link.callError()))) {
+    if (links.stream().anyMatch(link -> link.callFault().equals(EXPIRED))) {
       report.cause(
           Problem.CERTIFICATE_EXPIRES,
           first.target() + ": its certificate has expired, or is not valid yet");
@@ -108,7 +116,7 @@ final class Reachability {
       return true;
     }
     if (cut.size() == links.size()
-        || (first.probe().isTrue("Failed") && !first.callError().contains("TLS"))) {
+        || (first.probe().isTrue("Failed") && !first.callFault().equals(TLS))) {
       failed.accept(first.target() + ": " + failure(first));
       return true;
     }

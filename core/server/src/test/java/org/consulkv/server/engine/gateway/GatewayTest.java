@@ -395,7 +395,10 @@ class GatewayTest {
     var unknown = gateway.execute(forwardable("dc3"), new Touch("a", false));
 
     assertRedirected(known, new Destination.Datacenter("dc2"), Motive.REQUIRED);
-    assertThat(unknown.exceptionNow()).hasMessage("No path to datacenter");
+    assertThat(unknown.exceptionNow())
+        .hasMessage("No path to datacenter")
+        .isInstanceOfSatisfying(
+            ApiException.class, e -> assertThat(e.reportedKind()).isEqualTo(ErrorKind.NO_SERVER));
     assertThat(node.get("a")).isEmpty();
   }
 }

@@ -1,0 +1,28 @@
+package org.consulkv.base.tls;
+
+import java.security.cert.CertificateException;
+
+/// A peer's certificate that [CertificateVerifier] does not accept. The message has the wording of
+/// Go's `x509` package, which users know from Consul.
+public final class CertificateRefusal extends CertificateException {
+  /// Why the certificate was refused, as far as callers tell causes apart.
+  public enum Reason {
+    /// It, or one of its issuers, has expired or is not valid yet.
+    EXPIRED,
+    /// It is not valid for the host.
+    WRONG_NAME,
+    /// Any other cause, such as an unknown authority.
+    UNTRUSTED
+  }
+
+  private final Reason reason;
+
+  CertificateRefusal(Reason reason, String problem) {
+    super("x509: " + problem);
+    this.reason = reason;
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+}
