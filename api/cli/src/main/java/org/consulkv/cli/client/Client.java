@@ -195,7 +195,7 @@ public final class Client {
     ClientError failed(RequestFailure failure) {
       attempted = true;
       failureListener.accept(failure);
-      return new ClientError(failure.message(), failure.status(), failure.kind());
+      return new ClientError(failure.message(), failure.status(), failure.kind(), failure.fault());
     }
 
     void addWrite() {

@@ -7,6 +7,7 @@ public final class ClientError extends RuntimeException {
 
   private final int status;
   private final FailureKind kind;
+  private final NetworkFault fault;
 
   public ClientError(String message) {
     this(message, OTHER_FAILURE);
@@ -17,13 +18,19 @@ public final class ClientError extends RuntimeException {
     this(
         message,
         status,
-        status == RequestFailure.NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER);
+        status == RequestFailure.NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER,
+        NetworkFault.OTHER);
   }
 
-  ClientError(String message, int status, FailureKind kind) {
+  ClientError(String message, int status, FailureKind kind, NetworkFault fault) {
     super(message, null, false, false);
     this.status = status;
     this.kind = kind;
+    this.fault = fault;
+  }
+
+  public NetworkFault fault() {
+    return fault;
   }
 
   public FailureKind kind() {

@@ -20,6 +20,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import jdk.net.ExtendedSocketOptions;
 import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.ProxyException;
 import org.consulkv.base.http.TunnelHandshake;
 import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.HostPort;
@@ -128,7 +129,7 @@ final class Connection {
     while (!handshake.isComplete()) {
       int next = proxy.getInputStream().read();
       if (next < 0) {
-        throw new IOException("proxyconnect: EOF");
+        throw new ProxyException("EOF");
       }
       proxy.getOutputStream().write(handshake.receive((byte) next));
     }
@@ -138,8 +139,8 @@ final class Connection {
     try {
       return connect(proxy.address());
     } catch (IOException e) {
-      String reason = NetError.describe(e, AgentAddress.parse(proxy.toString(), false));
-      throw new IOException("proxyconnect tcp: " + reason, e);
+      String reason = NetError.of(e, AgentAddress.parse(proxy.toString(), false)).text();
+      throw new ProxyException(reason, e);
     }
   }
 
@@ -235,7 +236,7 @@ final class Connection {
       try {
         factory = TlsContext.of(config).getSocketFactory();
       } catch (GeneralSecurityException | IOException e) {
-        throw new IOException("tls: " + e.getMessage(), e);
+        throw NetError.ofTls(e.getMessage(), e);
       }
     }
 
@@ -255,7 +256,7 @@ final class Connection {
             e.getCause() instanceof CertificateException refusal
                 ? "failed to verify certificate: " + refusal.getMessage()
                 : e.getMessage();
-        throw new IOException("tls: " + reason, e);
+        throw NetError.ofTls(reason, e);
       }
     }
   }

@@ -4,31 +4,71 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
+import org.consulkv.base.http.ProxyException;
+import org.consulkv.base.tls.CertificateRefusal;
+import org.jspecify.annotations.Nullable;
 
-/// Describes network errors in the wording of Go's `net` package, which scripts may compare.
-final class NetError {
-  private NetError() {}
+/// A network error, with a text in the wording of Go's `net` package, which scripts may compare.
+record NetError(NetworkFault fault, String text) {
+  private static final String DENIED = "permission denied";
 
-  static String describe(IOException error, AgentAddress target) {
+  static NetError of(IOException error, AgentAddress target) {
+    String message = String.valueOf(error.getMessage());
+    if (error instanceof ProxyException) {
+      return new NetError(NetworkFault.PROXY, message);
+    }
     if (error instanceof UnknownHostException) {
-      return "dial tcp: lookup " + target.host() + ": no such host";
+      return new NetError(
+          NetworkFault.UNREACHABLE, "dial tcp: lookup " + target.host() + ": no such host");
     }
     if (error instanceof EOFException) {
-      return "EOF";
+      return new NetError(NetworkFault.CLOSED, "EOF");
     }
-    String network = target.unix() ? "unix " : "tcp ";
+    String peer = (target.unix() ? "unix " : "tcp ") + addressOf(target);
     if (error instanceof SocketTimeoutException) {
-      return "dial " + network + addressOf(target) + ": i/o timeout";
+      return new NetError(NetworkFault.UNREACHABLE, "dial " + peer + ": i/o timeout");
     }
-    String message = String.valueOf(error.getMessage());
-    String reason = message.startsWith("proxyconnect") ? "" : reason(message);
+    String reason = reason(message);
     if (!reason.isEmpty()) {
-      return "dial " + network + addressOf(target) + ": connect: " + reason;
+      return new NetError(
+          reason.equals(DENIED) ? NetworkFault.PERMISSION_DENIED : NetworkFault.UNREACHABLE,
+          "dial " + peer + ": connect: " + reason);
     }
-    if (message.contains("Connection reset") || message.contains("Broken pipe")) {
-      return "read " + network + addressOf(target) + ": connection reset by peer";
+    if (isClosed(error)) {
+      return new NetError(NetworkFault.CLOSED, "read " + peer + ": connection reset by peer");
     }
-    return message;
+    return new NetError(
+        error instanceof SSLException tls ? tlsFault(tls) : NetworkFault.OTHER, message);
+  }
+
+  /// Wraps a failure to load the files for TLS, or of a handshake.
+  static IOException ofTls(@Nullable String reason, Exception cause) {
+    return new SSLException("tls: " + reason, cause);
+  }
+
+  /// Whether the other side has closed or reset the connection.
+  static boolean isClosed(IOException error) {
+    String message = String.valueOf(error.getMessage());
+    return error instanceof EOFException
+        || message.contains("Connection reset")
+        || message.contains("Broken pipe");
+  }
+
+  private static NetworkFault tlsFault(SSLException error) {
+    if (!(error.getCause() instanceof SSLException handshake
+        && handshake.getCause() instanceof CertificateException cause)) {
+      return NetworkFault.TLS;
+    }
+    if (!(cause instanceof CertificateRefusal refusal)) {
+      return NetworkFault.CERTIFICATE_UNTRUSTED;
+    }
+    return switch (refusal.reason()) {
+      case EXPIRED -> NetworkFault.CERTIFICATE_EXPIRED;
+      case WRONG_NAME -> NetworkFault.CERTIFICATE_NAME;
+      case UNTRUSTED -> NetworkFault.CERTIFICATE_UNTRUSTED;
+    };
   }
 
   private static String addressOf(AgentAddress target) {
@@ -47,7 +87,7 @@ final class NetError {
       return "no such file or directory";
     }
     if (message.contains("Permission denied")) {
-      return "permission denied";
+      return DENIED;
     }
     if (message.contains("No route to host")) {
       return "no route to host";

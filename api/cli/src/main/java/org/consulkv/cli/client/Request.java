@@ -271,16 +271,21 @@ public final class Request {
       return Response.read(connection, this);
     } catch (IOException e) {
       close(connection);
-      String reason = NetError.describe(e, server);
+      NetError error = NetError.of(e, server);
       throw failed(
-          RequestFailure.NO_RESPONSE, FailureKind.NO_RESPONSE, reason, describe() + ": " + reason);
+          RequestFailure.NO_RESPONSE,
+          FailureKind.NO_RESPONSE,
+          error.fault(),
+          error.text(),
+          describe() + ": " + error.text());
     }
   }
 
-  ClientError failed(int status, FailureKind kind, String reason, String message) {
+  ClientError failed(
+      int status, FailureKind kind, NetworkFault fault, String reason, String message) {
     String address = target.unix() ? target.host() : target.hostPort().toString();
     return usage.failed(
-        new RequestFailure(address, target.tls(), path, status, kind, reason, message));
+        new RequestFailure(address, target.tls(), path, status, kind, fault, reason, message));
   }
 
   private void recordUse(Response response) {

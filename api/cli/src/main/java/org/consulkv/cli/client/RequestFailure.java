@@ -14,6 +14,7 @@ public record RequestFailure(
     String path,
     int status,
     FailureKind kind,
+    NetworkFault fault,
     String reason,
     String message) {
   public static final int NO_RESPONSE = 0;

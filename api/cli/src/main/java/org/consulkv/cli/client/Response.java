@@ -221,7 +221,9 @@ public final class Response implements AutoCloseable {
   public static ClientError readError(IOException e) {
     return new ClientError(
         e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()),
-        RequestFailure.NO_RESPONSE);
+        RequestFailure.NO_RESPONSE,
+        FailureKind.NO_RESPONSE,
+        NetError.isClosed(e) ? NetworkFault.CLOSED : NetworkFault.OTHER);
   }
 
   /// Reads the next element of the JSON array in the body, which may be larger than the memory.
@@ -310,6 +312,7 @@ public final class Response implements AutoCloseable {
     return request.failed(
         status,
         FailureKind.of(status, header(FailureKind.HEADER), reason),
+        NetworkFault.OTHER,
         reason,
         "Unexpected response code: " + status + " (" + reason + ")");
   }

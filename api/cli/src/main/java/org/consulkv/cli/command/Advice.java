@@ -8,6 +8,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
+import org.consulkv.cli.client.NetworkFault;
 import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.json.JsonObject;
 
@@ -124,25 +125,27 @@ public final class Advice {
   }
 
   private List<String> onNoResponse(RequestFailure failure) {
-    if (says(failure, "proxyconnect")) {
+    NetworkFault fault = failure.fault();
+    if (fault == NetworkFault.PROXY) {
       return List.of("The proxy did not connect. Check HTTP_PROXY, HTTPS_PROXY and NO_PROXY.");
-    } else if (says(failure, "connect: permission denied")) {
+    } else if (fault == NetworkFault.PERMISSION_DENIED) {
       return List.of(
           "This user may not connect to " + failure.address() + ". Check its owner and mode.");
-    } else if (failure.reason().startsWith("dial ")) {
+    } else if (fault == NetworkFault.UNREACHABLE) {
       return List.of(
           "No agent answers at " + failure.address() + ".",
           "Start one (\"consul agent -dev\" for a trial), or set its address with "
               + options.address()
               + ".");
-    } else if (says(failure, "certificate is valid for", "any IP SANs", "valid for any names")) {
+    } else if (fault == NetworkFault.CERTIFICATE_NAME) {
       return List.of(
           "The agent's certificate lacks this name or address. Pass one that it has with "
               + tlsOption("tls-server-name")
               + ".",
           "For a load balancer in front of servers with -secure, add its name to secure_dns_san"
               + " or its address to secure_ip_san on each server, and reload them.");
-    } else if (says(failure, "failed to verify certificate")) {
+    } else if (fault == NetworkFault.CERTIFICATE_UNTRUSTED
+        || fault == NetworkFault.CERTIFICATE_EXPIRED) {
       return List.of(
           "Pass the agent's CA certificate with "
               + tlsOption("ca-file")
@@ -234,6 +237,7 @@ public final class Advice {
         + ". Choose one with -datacenter, or run \"consul doctor\".";
   }
 
+  /// Only for texts of the JDK.
   private static boolean says(RequestFailure failure, String... phrases) {
     return Stream.of(phrases).anyMatch(failure.reason()::contains);
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.NetworkFault;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Command;
@@ -87,7 +88,7 @@ public final class DemoFault extends Command {
       }
     } catch (ClientError e) {
       reason = e.text().replaceFirst(".*: ", "");
-      if (reason.matches("(?i).*(EOF|reset).*")) {
+      if (e.fault() == NetworkFault.CLOSED) {
         return terminal.fail("Error: the demo has stopped before it reported the result");
       }
     }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
+import org.consulkv.cli.client.NetworkFault;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
@@ -83,21 +84,20 @@ public final class Doctor extends ClientCommand {
         return report;
       }
       if (response.status() == 200) {
-        return unanswered("the response is not a report", 200);
+        return unanswered(new ClientError("the response is not a report", 200));
       }
       ClientError error = response.unexpected();
       if (error.kind() == FailureKind.BAD_REQUEST && !ignore.all().isEmpty()) {
         // The agent's reason, in parentheses, starts with the name of the only parameter.
         throw new CommandError(error.text().replaceFirst("(?s)^.*?\\((.*)\\)$", "Error! -$1"));
       }
-      return unanswered(error.text(), response.status());
+      return unanswered(error);
     } catch (ClientError e) {
-      return unanswered(e.text(), 0);
+      return unanswered(e);
     }
   }
 
-  /// @param status 0 if there was no response
-  private JsonObject unanswered(String error, int status) {
+  private JsonObject unanswered(ClientError error) {
     JsonObject expiry =
         new JsonObject()
             .put("ID", EXPIRED)
@@ -111,20 +111,25 @@ public final class Doctor extends ClientCommand {
     JsonObject gap =
         new JsonObject()
             .put("Subject", "the agent and its cluster")
-            .put("Reason", error)
-            .put("Advice", advice(error, status));
-    boolean expired = error.contains("certificate has expired") && !ignore.all().contains(EXPIRED);
+            .put("Reason", error.text())
+            .put("Advice", advice(error));
+    boolean expired =
+        error.fault() == NetworkFault.CERTIFICATE_EXPIRED && !ignore.all().contains(EXPIRED);
     return new JsonObject()
         .put("Examined", List.of())
         .put("Findings", expired ? List.of(expiry) : List.of())
         .put("NotExamined", List.of(gap));
   }
 
-  private static String advice(String error, int status) {
+  private static String advice(ClientError error) {
+    int status = error.status();
     if (status == 200 || status == 404) {
       return "Check that the address is that of an agent of consul-kv 2.0 or later.";
     }
-    if (error.matches("(?is).*(tls|x509|certificate|handshake|HTTPS server).*")) {
+    // A proxy that verifies clients only says so in its body, and sends no kind.
+    boolean proxyNeedsTls =
+        status > 0 && error.text().matches("(?is).*(tls|x509|certificate|handshake).*");
+    if (error.fault().isTls() || error.kind() == FailureKind.TLS_REQUIRED || proxyNeedsTls) {
       return "For HTTPS, start the address with https://, and set CONSUL_CACERT. If the agent"
           + " verifies clients, also set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY.";
     }
@@ -132,7 +137,7 @@ public final class Doctor extends ClientCommand {
       return "Pass a token that a proxy in between accepts, and check that the agent's"
           + " block_endpoints allows /v1/internal/doctor.";
     }
-    if (status != 0) {
+    if (status > 0) {
       return "Run the command again, or read the agent's log.";
     }
     return "Check that the agent runs (\"systemctl status consul\", \"journalctl -u consul\"), and"

@@ -57,6 +57,10 @@ class TlsSocketTest {
     String serverPem =
         ca.sign(request("server", false), serverKeys.getPublic(), InstantSource.system());
     Files.writeString(folder.resolve("ca.pem"), caPem);
+    InstantSource past = InstantSource.offset(InstantSource.system(), Duration.ofDays(-3));
+    Files.writeString(
+        folder.resolve("expired-ca.pem"),
+        ca.sign(request("Test CA", true), caKeys.getPublic(), past));
     Files.writeString(
         folder.resolve("client.pem"),
         ca.sign(request("client", false), clientKeys.getPublic(), InstantSource.system()));
@@ -150,6 +154,16 @@ class TlsSocketTest {
             shell.run("reload", "-ca-file=" + folder.resolve("ca.pem"), "-tls-server-name=other"))
         .isEqualTo(1);
     assertThat(shell.err()).contains("-tls-server-name", "secure_dns_san", "secure_ip_san");
+  }
+
+  @Test
+  void theDoctorTellsFailuresOfTlsApart() {
+    for (String file : List.of("client.pem", "missing.pem")) {
+      assertThat(shell.run("doctor", "-ca-file=" + folder.resolve(file))).isNotZero();
+      assertThat(shell.out()).contains("CONSUL_CACERT").doesNotContain("[certificate-expires]");
+    }
+    assertThat(shell.run("doctor", "-ca-file=" + folder.resolve("expired-ca.pem"))).isNotZero();
+    assertThat(shell.out()).contains("CONSUL_CACERT", "[certificate-expires]");
   }
 
   @Test

@@ -122,8 +122,7 @@ public final class HttpClients {
     Optional<HttpProxy> proxy =
         PROXIES.select(isTls(uri), new HostPort(String.valueOf(uri.getHost()), port));
     if (proxy.isPresent() && proxy.get().protocol() != HttpProxy.Protocol.HTTP) {
-      throw new IOException(
-          "proxyconnect: this request needs a proxy with http://, or its host in NO_PROXY");
+      throw new ProxyException("this request needs a proxy with http://, or its host in NO_PROXY");
     }
     return proxy;
   }

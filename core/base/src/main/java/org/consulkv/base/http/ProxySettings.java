@@ -43,8 +43,7 @@ public final class ProxySettings {
   /// Errors do not repeat the URL, which may contain a password.
   private static HttpProxy parse(String url, String variable) throws IOException {
     String expected =
-        "proxyconnect: "
-            + variable
+        variable
             + " must have the form SCHEME://[USER:PASSWORD@]HOST[:PORT], with http, https or"
             + " socks5";
     String[] parts = (url.contains("://") ? url : "http://" + url).split("://", 2);
@@ -53,7 +52,7 @@ public final class ProxySettings {
           case "http" -> Protocol.HTTP;
           case "https" -> Protocol.HTTPS;
           case "socks5", "socks5h" -> Protocol.SOCKS5;
-          default -> throw new IOException(expected);
+          default -> throw new ProxyException(expected);
         };
     int at = parts[1].lastIndexOf('@');
     String address = parts[1].substring(at + 1).replaceFirst("/.*", "");
@@ -63,7 +62,7 @@ public final class ProxySettings {
           HostPort.parse(address, protocol.defaultPort),
           parts[1].substring(0, Math.max(at, 0)));
     } catch (IllegalArgumentException _) {
-      throw new IOException(expected);
+      throw new ProxyException(expected);
     }
   }
 

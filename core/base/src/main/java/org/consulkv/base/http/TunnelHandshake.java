@@ -173,6 +173,6 @@ public final class TunnelHandshake {
   }
 
   private static IOException refusal(String reason) {
-    return new IOException("proxyconnect: " + reason);
+    return new ProxyException(reason);
   }
 }

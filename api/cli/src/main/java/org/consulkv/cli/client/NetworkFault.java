@@ -1,0 +1,30 @@
+package org.consulkv.cli.client;
+
+/// Why a request got no response, as far as commands tell causes apart.
+public enum NetworkFault {
+  /// The proxy is misconfigured, cannot be reached, or refuses a tunnel.
+  PROXY,
+  /// This user may not connect, for example to a unix socket.
+  PERMISSION_DENIED,
+  /// The host is unknown, or does not accept the connection.
+  UNREACHABLE,
+  /// The other side has closed or reset the connection.
+  CLOSED,
+  /// The server's certificate has expired, or is not valid yet.
+  CERTIFICATE_EXPIRED,
+  /// The server's certificate is not valid for the host.
+  CERTIFICATE_NAME,
+  /// The server's certificate is refused for another reason.
+  CERTIFICATE_UNTRUSTED,
+  /// Any other failure of TLS, also in loading its files.
+  TLS,
+  /// Any other cause, or there was a response.
+  OTHER;
+
+  public boolean isTls() {
+    return switch (this) {
+      case CERTIFICATE_EXPIRED, CERTIFICATE_NAME, CERTIFICATE_UNTRUSTED, TLS -> true;
+      default -> false;
+    };
+  }
+}
