@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.cert.CertificateException;
+import java.util.Objects;
 import javax.net.ssl.SSLSocket;
 import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
@@ -174,7 +175,12 @@ final class StreamCall extends InputStream {
   }
 
   private static RpcException lost(String what, Exception why) {
-    return new RpcException(Reason.LOST, what + " was lost: " + why.getMessage(), why);
+    return new RpcException(
+        Reason.LOST,
+        what
+            + " was lost: "
+            + Objects.requireNonNullElse(why.getMessage(), "the connection is closed"),
+        why);
   }
 
   @Override

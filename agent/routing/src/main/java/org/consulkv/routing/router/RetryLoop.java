@@ -157,7 +157,9 @@ public final class RetryLoop {
       hasNext = next != null;
     }
     Runnable fallback = hasNext ? null : fallback();
-    var now = new Situation(kind, isFirst(), hasNext, fallback != null, hold.hasTimeLeft());
+    // A malformed request may be unable to say how long it waits.
+    boolean hasTimeLeft = failure != Failure.ERROR && hold.hasTimeLeft();
+    var now = new Situation(kind, isFirst(), hasNext, fallback != null, hasTimeLeft);
 
     switch (RetryPolicy.after(failure, now)) {
       case TRY_NEXT -> {
