@@ -29,7 +29,7 @@ interface Receivers {
     return null;
   }
 
-  /// Says why nobody has answered.
+  /// Says why no agent has answered.
   default OutageException unanswered() {
     return OutageException.noLeader();
   }

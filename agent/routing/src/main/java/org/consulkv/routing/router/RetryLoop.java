@@ -119,7 +119,7 @@ public final class RetryLoop {
     }
   }
 
-  /// As [#interrupt], if nobody wants the error.
+  /// As [#interrupt], for a caller that has left. It gets no error.
   public void cancel() {
     isCancelled = true;
     CompletableFuture<?> open = step;

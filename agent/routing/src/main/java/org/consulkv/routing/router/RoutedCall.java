@@ -63,8 +63,8 @@ public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transpor
   ///
   /// @param isLeaderless whether it is from a server that has lost its leader, so that another
   ///   server may have a better one
-  /// @param isDueAtOnce whether the server had no reason to wait. If it was slow all the same,
-  ///   later calls prefer another one
+  /// @param isDueAtOnce whether the server had no reason to wait. If it was still slow, later calls
+  ///   prefer another one
   /// @param delivery passes it to the caller. It may throw the error that the reply reports
   public record Answer(boolean isLeaderless, boolean isDueAtOnce, Runnable delivery) {}
 

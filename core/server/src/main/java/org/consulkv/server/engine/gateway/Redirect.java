@@ -48,7 +48,7 @@ public final class Redirect extends ApiException {
     return motive;
   }
 
-  /// The error for the client if nobody answers, if this server knows a better one than that.
+  /// The error for the client if no agent answers, if this server knows a better one than that.
   public Optional<ApiException> otherwise() {
     return Optional.ofNullable(otherwise);
   }
