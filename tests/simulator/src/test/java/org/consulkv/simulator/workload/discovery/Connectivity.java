@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Decides to which agents the contract of discovery applies, without knowing the faults.
 ///
 /// An agent is _connected_ while it answers a linearizable lookup promptly every second, in the
-/// same process and under the same leader, and that leader's gossip sees it alive. The contract
-/// applies once that has lasted for [#BOUND].
+/// same process and under the same leader, and that leader's gossip sees it alive. A server must
+/// also hear from the leader itself, because it sends reads through other servers, but no writes.
+/// The contract applies once that has lasted for [#BOUND].
 ///
 /// Threading: confined to the simulation's thread.
 final class Connectivity {
@@ -51,7 +52,9 @@ final class Connectivity {
     Optional<Node> leader = cluster.leader();
     int gossip = leader.map(it -> status(node, it)).orElse(0);
     Reporter reporter = Reporter.CUT_OFF;
-    if (gossip == ALIVE && succeeded && !hasPassed(PROMPT, sentNanos)) {
+    boolean isLeaderless =
+        node.server().filter(it -> it.replica().contact().isLeaderless()).isPresent();
+    if (gossip == ALIVE && !isLeaderless && succeeded && !hasPassed(PROMPT, sentNanos)) {
       reporter = Reporter.CONNECTED;
     } else if (gossip == FAILED && node.process().isEmpty()) {
       reporter = Reporter.FAILED;
