@@ -74,7 +74,7 @@ public final class Calls {
     faults = changed;
   }
 
-  ReplyFaults replyFaults() {
+  public ReplyFaults replyFaults() {
     return faults;
   }
 

@@ -48,6 +48,7 @@ final class LeaderContact {
   private long lastCommitted;
   private long stableSinceNanos;
   private long leaderlessUntilNanos;
+  private long losingRepliesUntilNanos;
 
   LeaderContact(Caller operator) {
     cluster = operator.cluster();
@@ -63,6 +64,9 @@ final class LeaderContact {
     lastConditions = conditions;
     if (anyServerIsNearlyLeaderless()) {
       leaderlessUntilNanos = cluster.world().nowNanos() + SAMPLING.toNanos();
+    }
+    if (losesReplies()) {
+      losingRepliesUntilNanos = cluster.world().nowNanos() + SAMPLING.toNanos();
     }
     bounds.clear();
     List<Node> usable = usableServers().toList();
@@ -97,6 +101,16 @@ final class LeaderContact {
   boolean mayHaveLackedLeader(long sentNanos) {
     return sentNanos <= leaderlessUntilNanos
         || cluster.world().nowNanos() - sentNanos >= DETECTION.toNanos();
+  }
+
+  /// Whether the reply to a call may have been lost within this time.
+  boolean mayHaveLostReply(Duration within) {
+    return losesReplies()
+        || cluster.world().nowNanos() - losingRepliesUntilNanos < within.toNanos();
+  }
+
+  private boolean losesReplies() {
+    return cluster.calls().replyFaults().lossRate() > 0;
   }
 
   private boolean anyServerLags() {

@@ -33,11 +33,16 @@ import org.consulkv.state.radix.WatchSet;
 ///   So nothing that was written after a revocation reaches it, and it gets status 403 as early as
 ///   it would have to see any other change.
 /// - **Writes.** One that is sent after the revocation was acknowledged is never applied.
-/// - **A client agent's own endpoints** accept the token for `acl.token_ttl` longer.
+/// - **A client agent's own endpoints** accept the token for `acl.token_ttl` longer, and by
+///   `acl.down_policy` while the agent gets no answer about it.
 ///
 /// A restore can bring a token back, which the committed states show like any other change.
 public final class Revocations implements Workload {
   private static final Duration TOKEN_TTL = Duration.ofSeconds(5);
+
+  /// How long an agent applies its down policy after a failed call.
+  private static final Duration DOWN_TIME = Duration.ofSeconds(5);
+
   private static final String WRITTEN = "revoked-writes/";
   private static final String POLICY = "revocations";
 
@@ -206,6 +211,9 @@ public final class Revocations implements Workload {
         caller.send(agent, token.authorize(Request.get("/v1/agent/checks")), Duration.ofSeconds(1));
     if (reply.isOk() && states().first(sentState, token::exists).isEmpty()) {
       caller.world().reached(Situation.AGENT_ACCEPTED_DELETED_TOKEN);
+      if (!agent.isServer() && contact.mayHaveLostReply(DOWN_TIME)) {
+        return;
+      }
       long cachedNanos = agent.isServer() ? 0 : TOKEN_TTL.toNanos();
       long due = states().latestAt(contact.horizonNanos(agent).orElse(0) - cachedNanos);
       caller
