@@ -91,13 +91,22 @@ abstract class Follower {
     }
   }
 
+  /// Whether the open request must have brought this state.
+  ///
+  /// @param openedState the latest one when that request was sent
+  boolean isOverdue(long state, long openedState) {
+    return isBehind(state);
+  }
+
   private void inspect(long endNanos) {
     OptionalLong horizon = contact.horizonNanos(agent);
     if (call != null && agent.process().isPresent() && answeringProcess().isEmpty()) {
       call.close(); // as the keep-alive of TCP does when a host is back after a power failure
     } else if (call != null && horizon.isPresent() && openedNanos <= horizon.getAsLong()) {
       long due = states.latestAt(horizon.getAsLong());
-      check(!isBehind(due), "still waits, although state " + due + " is overdue");
+      check(
+          !isOverdue(due, states.latestAt(openedNanos)),
+          "still waits, although state " + due + " is overdue");
       if (contact.isImpaired()) {
         caller.world().reached(WatchSituation.WAIT_JUDGED_DURING_A_FAULT);
       }

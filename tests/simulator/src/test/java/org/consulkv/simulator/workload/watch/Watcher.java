@@ -313,12 +313,32 @@ final class Watcher extends Follower {
     return held == null || find(held, state).isEmpty();
   }
 
+  /// A blocking query names only an index, so no server can know that the permissions have changed
+  /// between its previous result and its start.
+  @Override
+  boolean isOverdue(long state, long openedState) {
+    Snapshot due = states.get(state);
+    boolean hasChangedBetween =
+        style == Style.BLOCKING_QUERIES
+            && held != null
+            && expected(due, states.get(heldState)).equals(held)
+            && expected(due, states.get(openedState)).equals(expected(due));
+    return isBehind(state) && !hasChangedBetween;
+  }
+
   private OptionalLong find(Content result, long least) {
     return states.first(least, state -> expected(state).equals(result));
   }
 
   private Content expected(Snapshot state) {
-    return access.readable(state).map(names -> query.expected(state, names)).orElse(Content.DENIED);
+    return expected(state, state);
+  }
+
+  private Content expected(Snapshot state, Snapshot permissions) {
+    return access
+        .readable(permissions)
+        .map(names -> query.expected(state, names))
+        .orElse(Content.DENIED);
   }
 
   private boolean isRestoredAfter(long state) {
