@@ -49,6 +49,7 @@ final class LongRows {
         new AgentlessHeartbeats(
             Integer.getInteger("instances", 10_000), duration(Duration.ofSeconds(60))));
     rows.put("agentless-costs", new AgentlessCosts(Integer.getInteger("instances", 100_000)));
+    rows.putAll(Storm.all());
     return rows;
   }
 

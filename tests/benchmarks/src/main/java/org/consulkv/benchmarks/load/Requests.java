@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /// Creates encoded requests.
@@ -26,13 +27,17 @@ final class Requests {
   /// A transaction that sets `size` keys, named `prefix` followed by numbers from `first`, to
   /// values of 100 bytes.
   static Numbered txn(String prefix, int first, int size) {
+    return txn(IntStream.range(first, first + size).mapToObj(i -> prefix + i).toList());
+  }
+
+  /// A transaction that sets these keys to values of 100 bytes.
+  static Numbered txn(List<String> keys) {
     String value = base64Value();
     StringBuilder body = new StringBuilder("[");
-    for (int i = first; i < first + size; i++) {
-      body.append(i == first ? "" : ",")
+    for (String key : keys) {
+      body.append(body.length() == 1 ? "" : ",")
           .append("{\"KV\":{\"Verb\":\"set\",\"Key\":\"")
-          .append(prefix)
-          .append(i)
+          .append(key)
           .append("\",\"Value\":\"")
           .append(value)
           .append("\"}}");

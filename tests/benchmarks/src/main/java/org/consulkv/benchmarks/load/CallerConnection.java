@@ -1,0 +1,138 @@
+package org.consulkv.benchmarks.load;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+
+/// A socket of a caller of an [OpenLoop], with at most one request in flight. No method blocks.
+///
+/// Threading: confined to one thread.
+abstract class CallerConnection {
+  /// The status while the response is incomplete.
+  static final int PENDING = 0;
+
+  final SelectionKey key;
+
+  interface Opener {
+    CallerConnection open(Selector selector, InetSocketAddress source, InetSocketAddress target)
+        throws IOException;
+  }
+
+  CallerConnection(Selector selector, SelectableChannel channel) throws IOException {
+    key = channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+  }
+
+  /// Starts to send a request. The caller may reuse the buffer afterwards.
+  abstract void send(ByteBuffer request) throws IOException;
+
+  /// Continues after the selector has reported the socket. Returns an HTTP status or [#PENDING].
+  abstract int advance(ByteBuffer scratch) throws IOException;
+
+  final void close() throws IOException {
+    key.channel().close();
+  }
+
+  /// HTTP/1.1 over TCP.
+  static class Http extends CallerConnection {
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+    private final SocketChannel channel;
+    private final ResponseParser response = new ResponseParser();
+    private ByteBuffer unsent = NOTHING;
+
+    Http(Selector selector, InetSocketAddress source, InetSocketAddress target) throws IOException {
+      super(selector, SocketChannel.open(StandardProtocolFamily.INET));
+      channel = (SocketChannel) key.channel();
+      try {
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true).bind(source).connect(target);
+      } catch (IOException e) {
+        channel.close();
+        throw e;
+      }
+    }
+
+    @Override
+    void send(ByteBuffer request) throws IOException {
+      write(request);
+    }
+
+    /// Writes after what is still unsent, and keeps a copy of what the socket does not take.
+    final void write(ByteBuffer bytes) throws IOException {
+      if (!unsent.hasRemaining() && channel.finishConnect()) {
+        channel.write(bytes);
+      }
+      if (bytes.hasRemaining()) {
+        int length = unsent.remaining() + bytes.remaining();
+        unsent = ByteBuffer.allocate(length).put(unsent).put(bytes).flip();
+        key.interestOps(
+            channel.isConnected()
+                ? SelectionKey.OP_READ | SelectionKey.OP_WRITE
+                : SelectionKey.OP_CONNECT);
+      }
+    }
+
+    @Override
+    final int advance(ByteBuffer scratch) throws IOException {
+      if (!channel.finishConnect()) {
+        return PENDING;
+      }
+      // Reads first: an agent may refuse a request and close without reading all of it.
+      if (channel.read(scratch.clear()) < 0) {
+        throw new EOFException();
+      }
+      int status = received(scratch.flip());
+      if (status == PENDING && unsent.hasRemaining()) {
+        channel.write(unsent);
+        key.interestOps(SelectionKey.OP_READ | (unsent.hasRemaining() ? SelectionKey.OP_WRITE : 0));
+      }
+      return status;
+    }
+
+    int received(ByteBuffer bytes) throws IOException {
+      return response.feed(bytes) ? response.status() : PENDING;
+    }
+  }
+
+  /// DNS over UDP. `REFUSED` counts as status 429, and any other error as 500.
+  static final class Dns extends CallerConnection {
+    private static final int REFUSED = 5;
+
+    private final DatagramChannel channel;
+
+    Dns(Selector selector, InetSocketAddress source, InetSocketAddress target) throws IOException {
+      super(selector, DatagramChannel.open(StandardProtocolFamily.INET));
+      channel = (DatagramChannel) key.channel();
+      try {
+        channel.bind(source).connect(target);
+      } catch (IOException e) {
+        channel.close();
+        throw e;
+      }
+    }
+
+    @Override
+    void send(ByteBuffer request) throws IOException {
+      channel.write(request);
+    }
+
+    @Override
+    int advance(ByteBuffer scratch) throws IOException {
+      if (channel.read(scratch.clear()) == 0) {
+        return PENDING;
+      }
+      return switch (scratch.get(3) & 15) {
+        case 0 -> 200;
+        case REFUSED -> 429;
+        default -> 500;
+      };
+    }
+  }
+}
