@@ -46,14 +46,11 @@ final class AgentCommands implements AgentRuntime {
       return AgentProgram.run(new SecureMode(flags), terminal.out(), terminal.err());
     } catch (ConfigException e) {
       terminal.error("==> " + e.getMessage());
-      // The errors name keys, which the user may have set with a flag, or may want to.
+      e.hints().forEach(terminal::hint);
+      // The user may have set the key with a flag, or may want to.
       KeySchema.CONSUL.flags().values().stream()
-          .filter(flag -> flag.path() != null && flag.path().contains("_"))
-          .filter(
-              flag -> String.valueOf(e.getMessage()).matches("(?s).*\\b" + flag.path() + "\\b.*"))
+          .filter(flag -> flag.path() != null && e.keys().contains(flag.path()))
           .filter(flag -> flag.section() != AgentFlag.Section.COMPATIBILITY)
-          .filter(_ -> !e.isUnparsable())
-          .limit(3)
           .forEach(flag ->
               terminal.hint(
                   "On the command line, " + flag.path() + " is the option -" + flag.name() + "."));
@@ -71,9 +68,11 @@ final class AgentCommands implements AgentRuntime {
       ConfigLoader.LoadedConfig loaded = Extensions.checked(SecureMode.check(input));
       TlsFiles.requireSupported(loaded.config().https().cipherSuites());
       TlsFiles.requireSupported(loaded.config().rpcTls().certificates().cipherSuites());
-      return new Validation("", loaded.warnings());
-    } catch (ConfigException | AgentException e) {
-      return new Validation(String.valueOf(e.getMessage()), List.of());
+      return new Validation("", List.of(), loaded.warnings());
+    } catch (ConfigException e) {
+      return new Validation(String.valueOf(e.getMessage()), e.hints(), List.of());
+    } catch (AgentException e) {
+      return new Validation(String.valueOf(e.getMessage()), List.of(), List.of());
     }
   }
 

@@ -20,7 +20,7 @@ final class HclAsJson implements HclReader {
     try {
       return object(HclParser.parse(text));
     } catch (SyntaxException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new Malformed(e, e.hints());
     }
   }
 

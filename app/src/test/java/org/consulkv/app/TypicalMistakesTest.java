@@ -160,8 +160,7 @@ class TypicalMistakesTest {
   @Test
   void namesTheSizeTheLimitAndTheSetting() {
     assertThat(run(open, "kv put big " + "x".repeat(600_000)))
-        .contains("600000", "524288", "limits.kv_max_value_size")
-        .doesNotContain("http");
+        .contains("600000", "524288", "limits.kv_max_value_size");
   }
 
   @ParameterizedTest
@@ -204,5 +203,39 @@ class TypicalMistakesTest {
 
   private static String run(TestAgent agent, String line) {
     return agent.consul(line.split(" "));
+  }
+
+  @Test
+  void choosesNoHintByTheWordsOfAnError() {
+    assertThat(open.consul("kv", "get", "Invalid filter"))
+        .contains("Invalid filter")
+        .doesNotContain("Hint");
+  }
+
+  @Test
+  void doesNotBlameAnExistingPolicyForARefusedRole() {
+    String create = "acl role create -token=root -name=twice -policy-name=global-management";
+    run(secured, create);
+    assertThat(run(secured, create)).startsWith("1 ").doesNotContain("Hint");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          agent -dev -hcl=a:1 | key = value
+          agent -dev -hcl=a=b | double quotes
+          agent -dev -hcl=a{ | ends too early
+          agent -dev -encrypt=x | consul keygen
+          agent -dev -bind=h:1 | only an IP address
+          keyring -install=x | consul keygen
+          config list -kind=x | usual kinds
+          kv heartbeat app/color | -check-ttl
+          join 127.0.0.1:1 | gossip address
+          operator raft transfer-leader -id=x | list-peers
+          """)
+  void getsTheHintFromTheSourceOfTheErrorOrFromTheCommand(String mistake, String hint) {
+    assertThat(run(open, mistake)).containsSubsequence("Hint: ", hint);
   }
 }

@@ -197,10 +197,11 @@ public record AgentConfig(
     static ProcessConfig of(ConfigValues values) {
       Optional<Path> dataDir = values.optionalText("data_dir").map(Path::of);
       if (dataDir.isEmpty() && !values.dev()) {
-        throw new ConfigException("data_dir cannot be empty");
+        throw ConfigException.about("data_dir", "data_dir cannot be empty");
       }
       if (dataDir.isPresent() && Files.exists(dataDir.get()) && !Files.isDirectory(dataDir.get())) {
-        throw new ConfigException("data_dir \"" + dataDir.get() + "\" is not a directory");
+        throw ConfigException.about(
+            "data_dir", "data_dir \"" + dataDir.get() + "\" is not a directory");
       }
       return new ProcessConfig(
           values.dev() ? Optional.empty() : dataDir,
@@ -224,16 +225,18 @@ public record AgentConfig(
       int expect = values.integer("bootstrap_expect");
       ConfigValidation.requireNotNegative("bootstrap_expect", expect);
       if (dev && expect > 1) {
-        throw new ConfigException("'bootstrap_expect > 0' not allowed in dev mode");
+        throw ConfigException.about(
+            "bootstrap_expect", "'bootstrap_expect > 0' not allowed in dev mode");
       }
       if (bootstrap && !server) {
-        throw new ConfigException("'bootstrap = true' requires 'server = true'");
+        throw ConfigException.onlyForServers("bootstrap = true");
       }
       if (expect > 0 && !server) {
-        throw new ConfigException("'bootstrap_expect > 0' requires 'server = true'");
+        throw ConfigException.onlyForServers("bootstrap_expect > 0");
       }
       if (expect > 1 && bootstrap) {
-        throw new ConfigException(
+        throw ConfigException.about(
+            "bootstrap_expect",
             "'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive");
       }
       boolean replica = values.flag("read_replica");
@@ -254,7 +257,7 @@ public record AgentConfig(
     static ConsulClientsConfig of(ConfigValues values, RoleConfig role, NodeConfig node) {
       boolean enabled = values.flag("consul_clients.enabled");
       if (enabled && !role.server()) {
-        throw new ConfigException("'consul_clients.enabled = true' requires 'server = true'");
+        throw ConfigException.onlyForServers("consul_clients.enabled = true");
       }
       if (enabled
           && values.flag("auto_encrypt.allow_tls")

@@ -65,7 +65,7 @@ public final class CliRunner {
 
     @Override
     public Validation validate(List<String> paths, String format) {
-      return new Validation(problem, warnings);
+      return new Validation(problem, List.of(), warnings);
     }
 
     /// Returns a service whose name is the text of the file.

@@ -50,6 +50,11 @@ final class HclLexer {
       case '}' -> Kind.RBRACE;
       case '[' -> Kind.LBRACK;
       case ']' -> Kind.RBRACK;
+      case ':' ->
+          throw error("illegal character ':'")
+              .withHint(
+                  "HCL has the form key = value. A file in JSON must end in .json; YAML is not"
+                      + " supported.");
       default -> throw error("illegal character '" + Character.toString(c) + "'");
     };
   }

@@ -113,7 +113,9 @@ public final class HclParser {
           switch (token.text()) {
             case "true", "false" -> new SyntaxNode.Flag(advance().text().equals("true"), line);
             case "null" -> new SyntaxNode.Null(advance().line());
-            default -> throw error("Unknown token: " + token.shown());
+            default ->
+                throw error("Unknown token: " + token.shown())
+                    .withHint("Put double quotes around text in HCL, as in policy = \"write\".");
           };
       default -> throw error("expected a value, got: " + token.shown());
     };
@@ -174,6 +176,10 @@ public final class HclParser {
   }
 
   private SyntaxException error(String message) {
-    return SyntaxException.at(token.line(), token.column(), message);
+    SyntaxException error = SyntaxException.at(token.line(), token.column(), message);
+    return token.kind() == Kind.END
+        ? error.withHint(
+            "The file ends too early. Look for a brace, bracket or quote that is not closed.")
+        : error;
   }
 }

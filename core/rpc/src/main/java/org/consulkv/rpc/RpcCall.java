@@ -88,7 +88,7 @@ final class RpcCall extends CompletableFuture<Bytes> implements Abandonable {
   }
 
   void fail(Reason reason, String error, @Nullable Throwable cause) {
-    fail(new RpcException(reason, "call to " + AddressFormat.hostPort(to) + ": " + error, cause));
+    fail(RpcException.ofCall(reason, AddressFormat.hostPort(to), error, cause));
   }
 
   void fail(RpcException error) {

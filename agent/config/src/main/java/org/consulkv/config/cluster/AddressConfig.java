@@ -101,7 +101,7 @@ public record AddressConfig(
       String path = key + "_" + family;
       Optional<String> set = single(path);
       if (set.isPresent() && set.get().contains(":") != family.equals("ipv6")) {
-        throw new ConfigException(path + " must be an " + family + " address");
+        throw ConfigException.about(path, path + " must be an " + family + " address");
       }
       return set;
     }
@@ -162,10 +162,11 @@ public record AddressConfig(
     private Optional<String> single(String path) {
       List<String> all = list(path, List.of());
       if (all.size() > 1) {
-        throw new ConfigException(path + ": multiple addresses found: " + String.join(" ", all));
+        throw ConfigException.about(
+            path, path + ": multiple addresses found: " + String.join(" ", all));
       }
       if (!all.isEmpty() && all.getFirst().startsWith("unix://")) {
-        throw new ConfigException(path + ": cannot use a unix socket: " + all.getFirst());
+        throw ConfigException.about(path, path + ": cannot use a unix socket: " + all.getFirst());
       }
       return all.stream().findFirst();
     }
@@ -186,11 +187,15 @@ public record AddressConfig(
       return IpAddresses.parse(bracketed ? text.substring(1, text.length() - 1) : text)
           .map(AddressFormat::ip)
           .orElseThrow(() ->
-              new ConfigException(
-                  path
-                      + ": invalid ip address: "
-                      + text
-                      + "; expected an IPv4 or IPv6 address, not a host name"));
+              ConfigException.about(
+                      path,
+                      path
+                          + ": invalid ip address: "
+                          + text
+                          + "; expected an IPv4 or IPv6 address, not a host name")
+                  .withHint(
+                      "Give only an IP address. Ports have options of their own, such as"
+                          + " -http-port."));
     }
   }
 }

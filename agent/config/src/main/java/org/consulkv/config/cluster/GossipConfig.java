@@ -54,15 +54,19 @@ public record GossipConfig(
     return Optional.of(timeout);
   }
 
+  private static ConfigException invalidKey(String reason) {
+    return new ConfigException("encrypt has invalid key: " + reason)
+        .withHint("\"consul keygen\" prints a valid gossip key.");
+  }
+
   private static void requireKey(String key) {
     try {
       int length = Base64.getDecoder().decode(key).length;
       if (length != 16 && length != 24 && length != 32) {
-        throw new ConfigException(
-            "encrypt has invalid key: key size must be 16, 24 or 32 bytes, not " + length);
+        throw invalidKey("key size must be 16, 24 or 32 bytes, not " + length);
       }
     } catch (IllegalArgumentException e) {
-      throw new ConfigException("encrypt has invalid key: " + e.getMessage());
+      throw invalidKey(String.valueOf(e.getMessage()));
     }
   }
 

@@ -53,14 +53,15 @@ public record NodeConfig(
     String datacenter = datacenterName("datacenter", values.nonEmptyText("datacenter"));
     String name = values.optionalText("node_name").orElse(host.name()).strip();
     if (name.isEmpty()) {
-      throw new ConfigException("node_name cannot be empty");
+      throw ConfigException.about("node_name", "node_name cannot be empty");
     }
     FoldedName.problem("node_name", name)
         .ifPresent(problem -> {
           throw new ConfigException(problem);
         });
     if (AgentlessNode.hasName(name)) {
-      throw new ConfigException(
+      throw ConfigException.about(
+          "node_name",
           "node_name "
               + AgentlessNode.NAME
               + " is reserved for agentless instances; choose another");
@@ -95,7 +96,7 @@ public record NodeConfig(
     Optional<String> id = values.optionalText("node_id").map(Ascii::lower);
     id.ifPresent(text -> {
       if (!UUID.matcher(text).matches()) {
-        throw new ConfigException("node_id is not a UUID: \"" + text + '"');
+        throw ConfigException.about("node_id", "node_id is not a UUID: \"" + text + '"');
       }
     });
     return id;

@@ -38,7 +38,8 @@ public record RaftConfig(
           "performance.raft_multiplier cannot be " + multiplier + ". Must be between 1 and 10");
     }
     if (protocol < 2 || protocol > 3) {
-      throw new ConfigException(
+      throw ConfigException.about(
+          "raft_protocol",
           "raft_protocol version "
               + protocol
               + " is not supported by this version; expected 2 or 3");

@@ -56,7 +56,7 @@ public final class SourceFiles {
       boolean showLines = text.strip().indexOf('\n') >= 0;
       return ConfigDecoder.decode(schema, name, showLines, tree);
     } catch (SyntaxException e) {
-      throw ConfigException.unparsable(name, String.valueOf(e.getMessage()));
+      throw ConfigException.unparsable(name, String.valueOf(e.getMessage()), e.hints());
     }
   }
 

@@ -28,6 +28,7 @@ import org.consulkv.membership.pool.MemberTags;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.AgentCalls;
 import org.consulkv.runtime.diagnostics.Diagnostics.ServerDiagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.DiagnosticsQuery;
@@ -199,8 +200,9 @@ public record ServerLinks(
   /// Leaves out the address, which the caller names.
   private static String reason(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
-    return Objects.requireNonNullElse(cause.getMessage(), "the connection failed")
-        .replaceFirst("^call to \\S+: ", "");
+    return cause instanceof RpcException call
+        ? call.problem()
+        : Objects.requireNonNullElse(cause.getMessage(), "the connection failed");
   }
 
   private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {

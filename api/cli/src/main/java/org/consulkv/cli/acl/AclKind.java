@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -101,7 +102,7 @@ public enum AclKind {
       }
     }
     if (found.isEmpty()) {
-      throw unknownId("No such " + label + " ID with prefix: " + start);
+      throw unknownId("No such " + label + " ID with prefix: " + start, listHints());
     }
     return found;
   }
@@ -113,7 +114,7 @@ public enum AclKind {
         return entry.text(idField);
       }
     }
-    throw unknownId("No such " + label + " with name " + name);
+    throw unknownId("No such " + label + " with name " + name, listHints());
   }
 
   private Iterable<JsonObject> all(Client client) {
@@ -125,7 +126,40 @@ public enum AclKind {
   }
 
   private CommandError unknownId(String why) {
-    return new CommandError("Error determining " + label + " ID: " + why);
+    return unknownId(why, List.of());
+  }
+
+  private CommandError unknownId(String why, List<String> hints) {
+    return new CommandError("Error determining " + label + " ID: " + why, hints);
+  }
+
+  private List<String> listHints() {
+    return switch (this) {
+      case POLICY -> List.of("\"consul acl policy list\" shows the policies that exist.");
+      case ROLE -> List.of("\"consul acl role list\" shows the roles that exist.");
+      case TOKEN ->
+          List.of("Give the AccessorID of the token, as \"consul acl token list\" shows it.");
+      default -> List.of();
+    };
+  }
+
+  /// Returns a hint if one of these links, each with an ID or a name, has no entry.
+  List<String> hintsOnMissing(List<JsonObject> links, Client lookups) {
+    if (links.isEmpty()) {
+      return List.of();
+    }
+    try {
+      List<JsonObject> entries = lookups.get(listPath).sendOk().objects();
+      for (JsonObject link : links) {
+        String field = link.has("ID") ? "ID" : "Name";
+        if (entries.stream().noneMatch(entry -> entry.text(field).equals(link.text(field)))) {
+          return listHints();
+        }
+      }
+    } catch (ClientError _) {
+      // The original error stands without a hint.
+    }
+    return List.of();
   }
 
   /// Returns the stored entry.

@@ -50,7 +50,7 @@ public final class AclRead extends AclCommand {
       return show(client.get("/v1/acl/token/self").sendOk().object(), meta.isOn(), terminal);
     }
     if (!entry.missingFlag().isEmpty()) {
-      return terminal.fail(entry.missingFlag());
+      return failForMissingOption(entry.missingFlag(), arguments, terminal);
     }
     if (expands) {
       Request request = client.get(kind.path(entry.find(client))).param("expanded", "true");

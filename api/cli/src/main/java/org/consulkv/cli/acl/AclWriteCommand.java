@@ -3,7 +3,9 @@ package org.consulkv.cli.acl;
 import java.io.Console;
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -13,6 +15,8 @@ import org.consulkv.cli.json.JsonObject;
 public abstract class AclWriteCommand extends AclCommand {
   protected final boolean creates;
   private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
+
+  private JsonObject sent = new JsonObject();
 
   protected AclWriteCommand(AclKind kind, boolean creates) {
     super(
@@ -42,30 +46,44 @@ public abstract class AclWriteCommand extends AclCommand {
     boolean _ = isJson();
     String missing = missingFlag();
     if (!missing.isEmpty()) {
-      return terminal.fail(showsHelpOnError() ? missing + "\n" + shortHelp() : missing);
+      terminal.error(missing);
+      if (showsHelpOnError()) {
+        terminal.usage(shortHelp());
+      }
+      return ExitCode.FAILED;
     }
-    JsonObject entry = entry(client, terminal);
-    String path = creates ? kind.path() : kind.path(id(entry));
-    Response response = client.put(path).jsonBody(entry).sendOk();
+    sent = entry(client, terminal);
+    String path = creates ? kind.path() : kind.path(id(sent));
+    Response response = client.put(path).jsonBody(sent).sendOk();
     int status = show(response.object(), meta.isOn(), terminal);
-    for (String warning : response.headers("X-Consul-Warning")) {
-      if (!isAboutForeignRule(warning) || isInteractive()) {
-        terminal.error("Warning: " + warning);
+    List<String> warnings = response.headers("X-Consul-Warning");
+    List<String> kinds = response.headers("X-Consul-Warning-Kind");
+    for (int i = 0; i < warnings.size(); i++) {
+      // Consul prints nothing for a rule whose name resembles none of ours, and scripts get the
+      // same.
+      if (i >= kinds.size() || !kinds.get(i).equals("foreign-rule") || isInteractive()) {
+        terminal.error("Warning: " + warnings.get(i));
       }
     }
     return status;
+  }
+
+  @Override
+  protected final List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isInvalid() ? explainRefusal(sent, lookups) : List.of();
+  }
+
+  /// Returns the hints for an entry that the agent has refused.
+  protected List<String> explainRefusal(JsonObject entry, Client lookups) {
+    List<String> policies = AclKind.POLICY.hintsOnMissing(entry.objects("Policies"), lookups);
+    return policies.isEmpty()
+        ? AclKind.ROLE.hintsOnMissing(entry.objects("Roles"), lookups)
+        : policies;
   }
 
   @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again if there is no terminal
   private static boolean isInteractive() {
     Console console = System.console();
     return console != null && console.isTerminal();
-  }
-
-  /// Whether the name of a rule resembles none of ours, so that it is no misspelling. Consul prints
-  /// nothing for such a rule, and scripts get the same; a person at a terminal gets the warning.
-  private static boolean isAboutForeignRule(String warning) {
-    return warning.contains(" is not a kind of rule and has no effect; expected ")
-        && !warning.contains("_prefix\" is not");
   }
 }

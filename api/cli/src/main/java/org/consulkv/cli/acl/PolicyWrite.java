@@ -3,7 +3,6 @@ package org.consulkv.cli.acl;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul acl policy create` and `update`.
 public final class PolicyWrite extends AclWriteCommand {
-  private static final Pattern RULE_ERROR =
-      Pattern.compile("Failed to parse ACL rules|Invalid .* policy: ");
 
   private final Flag name =
       flags.string(
@@ -126,23 +123,31 @@ public final class PolicyWrite extends AclWriteCommand {
   }
 
   @Override
-  protected int run(List<String> arguments, Client client, Terminal terminal) {
-    try {
-      return super.run(arguments, client, terminal);
-    } catch (ClientError e) {
-      throw RULE_ERROR.matcher(e.text()).find() ? new ClientError(e.text() + fileHint()) : e;
+  protected List<String> explainRefusal(JsonObject policy, Client lookups) {
+    String given = rules.text();
+    if (given.startsWith("@") && areInvalid(policy.text("Rules"), lookups)) {
+      return List.of(
+          "Check the rules in "
+              + given.substring(1)
+              + ". Expected HCL or JSON such as: key_prefix \"app/\" { policy = \"read\" }");
     }
+    return new File(given).isFile()
+        ? List.of("To read the rules from a file, use -rules=@" + given)
+        : List.of();
   }
 
-  /// The agent's error does not say where the rules came from, or what it expects.
-  private String fileHint() {
-    String given = rules.text();
-    if (given.startsWith("@")) {
-      return "\nCheck the rules in "
-          + given.substring(1)
-          + ". Expected HCL or JSON such as: key_prefix \"app/\" { policy = \"read\" }";
+  /// Asks the agent, because a policy is also refused for its name. Returns true if it cannot tell.
+  private static boolean areInvalid(String rules, Client lookups) {
+    try {
+      return lookups
+          .post("/v1/internal/ui/check-rules")
+          .body(rules.getBytes(StandardCharsets.UTF_8))
+          .sendOk()
+          .object()
+          .has("Error");
+    } catch (ClientError _) {
+      return true;
     }
-    return new File(given).isFile() ? "\nTo read the rules from a file, use -rules=@" + given : "";
   }
 
   private static String text(Flag flag, Terminal terminal) {

@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
@@ -38,13 +39,14 @@ public final class SetAgentToken extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (arguments.size() != 2) {
+    if (arguments.size() > 2) {
+      throw CommandError.surplus(
+          "Error! Too many arguments (expected 2, got " + arguments.size() + ")");
+    } else if (arguments.size() < 2) {
       return terminal.fail(
-          switch (arguments.size()) {
-            case 0 -> "Error! Missing TYPE and TOKEN arguments";
-            case 1 -> "Error! Missing TOKEN argument";
-            default -> "Error! Too many arguments (expected 2, got " + arguments.size() + ")";
-          });
+          arguments.isEmpty()
+              ? "Error! Missing TYPE and TOKEN arguments"
+              : "Error! Missing TOKEN argument");
     }
     String type = arguments.getFirst();
     String path =

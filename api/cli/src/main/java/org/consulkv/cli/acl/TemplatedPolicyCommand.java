@@ -89,7 +89,7 @@ final class TemplatedPolicyCommand extends AclCommand {
       return preview(link.text("TemplateName"), link.object("TemplateVariables"), client, terminal);
     }
     if (name.text().isEmpty()) {
-      return terminal.fail("Must specify the -name parameter");
+      return failForMissingOption("Must specify the -name parameter", arguments, terminal);
     }
     if (variables != null) {
       return preview(name.text(), GrantFlags.variables(variables, ':'), client, terminal);

@@ -5,6 +5,7 @@ import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -70,7 +71,8 @@ public final class AgentCommand extends Command {
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
     if (!arguments.isEmpty()) {
-      return terminal.fail("==> Unexpected extra arguments: [" + String.join(" ", arguments) + "]");
+      throw CommandError.surplus(
+          "==> Unexpected extra arguments: [" + String.join(" ", arguments) + "]");
     }
     for (FlagSet.Given given : flags.given()) {
       if (given.flag().name().equals("config-file") && given.value().matches(".*[.](ya?ml|toml)")) {

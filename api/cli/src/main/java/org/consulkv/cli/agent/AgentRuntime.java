@@ -18,9 +18,11 @@ public interface AgentRuntime {
   /// The result of validating a configuration.
   ///
   /// @param problem the error; empty if the configuration is valid
+  /// @param hints the next steps after the error
   /// @param warnings warnings about a valid configuration
-  record Validation(String problem, List<String> warnings) {
+  record Validation(String problem, List<String> hints, List<String> warnings) {
     public Validation {
+      hints = List.copyOf(hints);
       warnings = List.copyOf(warnings);
     }
   }

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -45,5 +46,12 @@ public final class ForceLeave extends ClientCommand {
     request.paramIf(wan.isOn(), "wan", "1");
     request.sendOk().close();
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isInvalid()
+        ? List.of("\"consul members\" lists the names of the nodes.")
+        : List.of();
   }
 }

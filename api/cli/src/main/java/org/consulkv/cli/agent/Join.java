@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -53,5 +54,13 @@ public final class Join extends ClientCommand {
     }
     terminal.print("Successfully joined cluster by contacting " + joined + " nodes.");
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isInvalid() && failed.path().matches(".*(:|%3A)(?!830[12])[0-9]+")
+        ? List.of(
+            "Give the other agent's gossip address. Its port is 8301 by default, not that of HTTP.")
+        : List.of();
   }
 }

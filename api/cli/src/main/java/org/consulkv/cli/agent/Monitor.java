@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
@@ -90,5 +92,12 @@ public final class Monitor extends ClientCommand {
 
   private boolean isJson() {
     return format.isJson() || logJson.isOn();
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.kind() == FailureKind.BAD_REQUEST
+        ? List.of("The levels are trace, debug, info, warn and error.")
+        : List.of();
   }
 }

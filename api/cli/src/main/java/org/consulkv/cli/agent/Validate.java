@@ -2,6 +2,7 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
@@ -38,7 +39,7 @@ public final class Validate extends Command {
     }
     AgentRuntime.Validation result = agent.validate(arguments, format.text());
     if (!result.problem().isEmpty()) {
-      return terminal.fail("Config validation failed: " + result.problem());
+      throw new CommandError("Config validation failed: " + result.problem(), result.hints());
     }
     if (!quiet.isOn()) {
       result.warnings().forEach(terminal::error);

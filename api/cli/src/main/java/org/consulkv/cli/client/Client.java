@@ -195,7 +195,8 @@ public final class Client {
     ClientError failed(RequestFailure failure) {
       attempted = true;
       failureListener.accept(failure);
-      return new ClientError(failure.message(), failure.status(), failure.kind(), failure.fault());
+      return new ClientError(
+          failure.message(), failure.status(), failure.kind(), failure.fault(), failure.reason());
     }
 
     void addWrite() {

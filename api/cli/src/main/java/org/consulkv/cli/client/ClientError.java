@@ -5,6 +5,7 @@ package org.consulkv.cli.client;
 public final class ClientError extends RuntimeException {
   private static final int OTHER_FAILURE = -1;
 
+  private final String reason;
   private final int status;
   private final FailureKind kind;
   private final NetworkFault fault;
@@ -19,14 +20,21 @@ public final class ClientError extends RuntimeException {
         message,
         status,
         status == RequestFailure.NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER,
-        NetworkFault.OTHER);
+        NetworkFault.OTHER,
+        message);
   }
 
-  ClientError(String message, int status, FailureKind kind, NetworkFault fault) {
+  ClientError(String message, int status, FailureKind kind, NetworkFault fault, String reason) {
     super(message, null, false, false);
+    this.reason = reason;
     this.status = status;
     this.kind = kind;
     this.fault = fault;
+  }
+
+  /// The body of the response or the error of the network, without the request. Only for display.
+  public String reason() {
+    return reason;
   }
 
   public NetworkFault fault() {

@@ -16,7 +16,7 @@ public enum NetworkFault {
   CERTIFICATE_NAME,
   /// The server's certificate is refused for another reason.
   CERTIFICATE_UNTRUSTED,
-  /// Any other failure of TLS, also in loading its files.
+  /// Any other failure of TLS, also in loading its files, or as the response of a proxy.
   TLS,
   /// Any other cause, or there was a response.
   OTHER;

@@ -18,4 +18,14 @@ public record RequestFailure(
     String reason,
     String message) {
   public static final int NO_RESPONSE = 0;
+
+  /// Whether the request is malformed, or does not fit the state. Consul uses both 400 and 500.
+  public boolean isInvalid() {
+    return kind == FailureKind.BAD_REQUEST || kind == FailureKind.REFUSED;
+  }
+
+  /// Whether the path, or what it names, does not exist.
+  public boolean isNotFound() {
+    return kind == FailureKind.NOT_FOUND || status == 404;
+  }
 }

@@ -219,11 +219,13 @@ public final class Response implements AutoCloseable {
 
   /// Returns the error for a body that could not be read.
   public static ClientError readError(IOException e) {
+    String reason = e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage());
     return new ClientError(
-        e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()),
+        reason,
         RequestFailure.NO_RESPONSE,
         FailureKind.NO_RESPONSE,
-        NetError.isClosed(e) ? NetworkFault.CLOSED : NetworkFault.OTHER);
+        NetError.isClosed(e) ? NetworkFault.CLOSED : NetworkFault.OTHER,
+        reason);
   }
 
   /// Reads the next element of the JSON array in the body, which may be larger than the memory.
@@ -302,17 +304,14 @@ public final class Response implements AutoCloseable {
 
   /// Returns the error for an unexpected status, with the body as the reason.
   public ClientError unexpected() {
-    // The API keeps Consul's text for a body that is too large, whose link does not describe this
-    // program.
-    String reason =
-        text()
-            .replaceFirst(
-                "See https://www\\.consul\\.io/\\S*#(\\w+)\\.",
-                "Send less, or raise limits.$1 on the agents.");
+    String reason = text();
+    String kind = header(FailureKind.HEADER);
     return request.failed(
         status,
-        FailureKind.of(status, header(FailureKind.HEADER), reason),
-        NetworkFault.OTHER,
+        kind.isEmpty()
+            ? ErrorsWithoutKind.kind(status, reason.strip())
+            : FailureKind.of(status, kind),
+        kind.isEmpty() ? ErrorsWithoutKind.fault(reason) : NetworkFault.OTHER,
         reason,
         "Unexpected response code: " + status + " (" + reason + ")");
   }

@@ -3,6 +3,7 @@ package org.consulkv.cli.command;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -52,12 +53,19 @@ public final class Advice {
 
   /// Explains the failures of this client, and of those derived from it, when they are printed.
   /// Also explains results that a health threshold has changed.
-  public static void install(Client client, Options options, Terminal terminal) {
+  ///
+  /// @param nextSteps returns the command's hints for a request that was rejected for its content
+  public static void install(
+      Client client,
+      Options options,
+      Terminal terminal,
+      Function<RequestFailure, List<String>> nextSteps) {
     var advice = new Advice(client, options);
     client.usage().waitOutRefusals(terminal.err());
     client
         .usage()
-        .onFailure(failure -> terminal.hintAfter(failure.message(), () -> advice.on(failure)));
+        .onFailure(
+            failure -> terminal.hintAfter(failure.message(), () -> advice.on(failure, nextSteps)));
     client
         .usage()
         .onBelowThreshold(() ->
@@ -78,7 +86,8 @@ public final class Advice {
         new Advice(client, options).passToken());
   }
 
-  private List<String> on(RequestFailure failure) {
+  private List<String> on(
+      RequestFailure failure, Function<RequestFailure, List<String>> nextSteps) {
     String port = failure.address().substring(failure.address().lastIndexOf(':') + 1);
     if (failure.address().matches("[1-9][0-9]{1,4}:(80|443)")) {
       return List.of(
@@ -97,6 +106,13 @@ public final class Advice {
       return onNoResponse(failure);
     } else if (failure.status() == 403) {
       return onDenial(failure);
+    } else if (failure.status() == 301) {
+      return List.of("The name must not contain //, or a part that is . or ..");
+    } else if (failure.status() == 413 && failure.path().matches("/v1/(kv/.*|txn)")) {
+      return List.of(
+          "Send less, or raise limits.kv_max_value_size"
+              + (failure.path().equals("/v1/txn") ? " and limits.txn_max_req_len" : "")
+              + " on the agents.");
     }
     return switch (failure.kind()) {
       case TLS_REQUIRED -> List.of("The agent expects TLS at this address.", useTls(failure));
@@ -120,7 +136,7 @@ public final class Advice {
                   + " again later.");
       case OVERLOADED, UNREACHABLE, UNKNOWN_OUTCOME ->
           List.of("The cluster could not complete the request.", DOCTOR);
-      default -> List.of(); // The agent's reason says what is wrong with the request.
+      default -> nextSteps.apply(failure);
     };
   }
 
@@ -131,6 +147,10 @@ public final class Advice {
     } else if (fault == NetworkFault.PERMISSION_DENIED) {
       return List.of(
           "This user may not connect to " + failure.address() + ". Check its owner and mode.");
+    } else if (fault == NetworkFault.UNREACHABLE && failure.address().endsWith(":80")) {
+      return List.of(
+          "No agent answers at " + failure.address() + ".",
+          "If the address has no port, add one. The HTTP API has port 8500 by default.");
     } else if (fault == NetworkFault.UNREACHABLE) {
       return List.of(
           "No agent answers at " + failure.address() + ".",

@@ -3,6 +3,8 @@ package org.consulkv.cli.command;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RequestFailure;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 
 /// A command that sends requests to an agent.
@@ -32,7 +34,7 @@ public abstract class ClientCommand extends Command {
     } catch (ClientError e) {
       return terminal.fail("Error connecting to Consul agent: " + e.text());
     }
-    Advice.install(client, clientFlags.options(), terminal);
+    Advice.install(client, clientFlags.options(), terminal, failed -> onRejection(failed, client));
     int status;
     try {
       status = run(arguments, client, terminal);
@@ -41,7 +43,7 @@ public abstract class ClientCommand extends Command {
     } catch (ClientError e) {
       return terminal.fail(failure() + ": " + e.text());
     } catch (CommandError e) {
-      status = terminal.fail(e.text());
+      status = terminal.fail(e);
     }
     // A command that fails before it has called the agent was usually written wrongly.
     if (status == ExitCode.FAILED
@@ -51,6 +53,24 @@ public abstract class ClientCommand extends Command {
       describe().examples().stream().limit(2).forEach(it -> terminal.hint("Example: " + it));
     }
     return status;
+  }
+
+  private List<String> onRejection(RequestFailure failed, Client client) {
+    Flag filter = flags.find("filter");
+    if (failed.isInvalid() && filter != null && !filter.text().isEmpty()) {
+      return List.of(
+          "A filter compares a field with a value, as in -filter='Node == \"web-1\"' or"
+              + " -filter='Key contains \"db\"'.");
+    }
+    return nextSteps(failed, client.forHints());
+  }
+
+  /// Returns the hints for a request that the agent has rejected for its content. They follow from
+  /// the kind of the failure and from what the command has sent, never from the agent's text.
+  ///
+  /// @param lookups can be used to find the cause
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return List.of();
   }
 
   /// Says once if access control has hidden results. A command that runs until it is interrupted

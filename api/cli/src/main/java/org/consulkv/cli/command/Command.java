@@ -100,7 +100,7 @@ public abstract class Command {
       rest = flags.parse(arguments);
     } catch (FlagError e) {
       terminal.error(e.text());
-      terminal.error(shortHelp());
+      terminal.usage(shortHelp());
       suggestFlags(e, terminal);
       return onInvalidFlags(e, terminal);
     }
@@ -138,12 +138,12 @@ public abstract class Command {
     boolean hasNone =
         usage.endsWith("[options]") || (usage.equals(name()) && !usage.equals("consul keygen"));
     if (isAgent || !hasNone) {
-      terminal.hintAfter(isAgent ? "Unexpected extra" : TOO_MANY, () -> surplusHints(arguments));
+      terminal.hintAfterSurplus(() -> surplusHints(arguments));
       return true;
     }
     if (name().matches(IGNORING_ARGUMENTS) && !hasMisplacedOptions()) {
       terminal.error("Warning: this command takes no arguments, and ignores them");
-      terminal.hintAfter("Must specify", () -> List.of(describeSurplus()));
+
       return true;
     }
     terminal.error(TOO_MANY + " (expected 0, got " + arguments.size() + ")");
@@ -191,6 +191,13 @@ public abstract class Command {
     return ownOptions().orElse(describe().summary() + ". It has no arguments.") + listHint();
   }
 
+  /// Fails because a required option is missing, whose value may have been given as an argument.
+  protected final int failForMissingOption(
+      String error, List<String> arguments, Terminal terminal) {
+    return terminal.fail(
+        new CommandError(error, arguments.isEmpty() ? List.of() : List.of(describeSurplus())));
+  }
+
   /// Names the command that lists what an `acl` command selects; empty for other commands.
   private String listHint() {
     return name().matches("consul acl \\S+ (read|update|delete|clone)")
@@ -218,7 +225,7 @@ public abstract class Command {
     List<Flag> suggested = flags.suggestions();
     for (Flag flag : suggested) {
       terminal.hint(
-          error.text().startsWith("flag provided")
+          !error.unknownName().isEmpty()
               ? explain(flag, "Did you mean ", "? ")
               : explain(flag, "", ": "));
       String placeholder = flag.label().replaceFirst(".*=", "");
@@ -227,9 +234,9 @@ public abstract class Command {
           .results()
           .forEach(sentence -> terminal.hint(sentence.group().replace('\n', ' ')));
     }
-    if (suggested.isEmpty() && error.text().matches(".*: -(k|insecure.*|(tls-)?skip-verify)")) {
+    if (suggested.isEmpty() && error.unknownName().matches("k|insecure.*|(tls-)?skip-verify")) {
       terminal.hint("To accept any certificate, set CONSUL_HTTP_SSL_VERIFY=false.");
-    } else if (error.text().endsWith(": -d") && name().equals("consul agent")) {
+    } else if (error.unknownName().equals("d") && name().equals("consul agent")) {
       terminal.hint(
           "An agent stays in the foreground. Run it with systemd, or append & in a shell.");
     } else if (suggested.isEmpty()) {
@@ -250,7 +257,7 @@ public abstract class Command {
       }
       return status;
     } catch (CommandError e) {
-      return terminal.fail(e.text());
+      return terminal.fail(e);
     }
   }
 
@@ -326,7 +333,7 @@ public abstract class Command {
   /// @throws CommandError if there is more than one argument after the flags
   protected static void refuseSecondArgument(List<String> arguments) {
     if (arguments.size() > 1) {
-      throw new CommandError(TOO_MANY + " (expected 1, got " + arguments.size() + ")");
+      throw CommandError.surplus(TOO_MANY + " (expected 1, got " + arguments.size() + ")");
     }
   }
 
@@ -343,6 +350,7 @@ public abstract class Command {
   protected final int failWithHelp(String error, Terminal terminal) {
     terminal.error(error);
     terminal.error("");
-    return terminal.fail(shortHelp());
+    terminal.usage(shortHelp());
+    return ExitCode.FAILED;
   }
 }

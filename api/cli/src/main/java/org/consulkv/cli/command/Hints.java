@@ -20,7 +20,21 @@ final class Hints {
 
   private final SequencedMap<String, Supplier<List<String>>> waiting = new LinkedHashMap<>();
   private final Set<String> printed = new HashSet<>();
+  private final List<Supplier<List<String>>> surplus = new ArrayList<>();
   private boolean isExplained;
+
+  synchronized void attachToSurplus(Supplier<List<String>> hints) {
+    surplus.addFirst(hints);
+  }
+
+  /// Returns the hints for too many arguments, the most specific first.
+  synchronized List<Supplier<List<String>>> afterSurplus() {
+    return List.copyOf(surplus);
+  }
+
+  synchronized void markExplained() {
+    isExplained = true;
+  }
 
   synchronized void attach(String error, Supplier<List<String>> hints) {
     waiting.putLast(error, hints);
@@ -31,7 +45,6 @@ final class Hints {
 
   /// Removes and returns the hints for the errors that this line reports.
   synchronized List<Supplier<List<String>>> take(String line) {
-    isExplained |= line.contains("Usage: ") || line.matches("(?s)Error! .+?:\\d+: .*");
     List<Supplier<List<String>>> due = new ArrayList<>();
     for (var entry : waiting.entrySet()) {
       if (line.contains(entry.getKey())) {

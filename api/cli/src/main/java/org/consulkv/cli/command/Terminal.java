@@ -148,7 +148,12 @@ public final class Terminal {
     for (Supplier<List<String>> due : hints.take(line)) {
       due.get().forEach(this::hint);
     }
-    NextSteps.after(line).forEach(this::hint);
+  }
+
+  /// Prints the short help on standard error.
+  public void usage(String shortHelp) {
+    hints.markExplained();
+    error(shortHelp);
   }
 
   /// Prints a cause or a next step on standard error, unless it was printed before.
@@ -163,14 +168,33 @@ public final class Terminal {
     return hints.hasAdvised();
   }
 
-  /// Prints hints after the next line on standard error that contains this error.
-  public void hintAfter(String error, Supplier<List<String>> texts) {
+  /// Adds hints to an [error about too many arguments][CommandError#surplus], should one follow.
+  public void hintAfterSurplus(Supplier<List<String>> texts) {
+    hints.attachToSurplus(texts);
+  }
+
+  /// Prints hints after the next line on standard error that quotes this error.
+  ///
+  /// @param error the whole message of a failure that has occurred, never a phrase
+  void hintAfter(String error, Supplier<List<String>> texts) {
     hints.attach(error, texts);
   }
 
   /// Prints a line on standard error and returns [ExitCode#FAILED].
   public int fail(String line) {
     error(line);
+    return ExitCode.FAILED;
+  }
+
+  /// Prints an error and its hints, and returns [ExitCode#FAILED].
+  public int fail(CommandError error) {
+    error(error.text());
+    switch (error.subject()) {
+      case SURPLUS -> hints.afterSurplus().forEach(due -> due.get().forEach(this::hint));
+      case FILE_CONTENT -> hints.markExplained();
+      case OTHER -> {}
+    }
+    error.hints().forEach(this::hint);
     return ExitCode.FAILED;
   }
 

@@ -105,6 +105,8 @@ public final class Rtt extends ClientCommand {
   }
 
   private static CommandError missing(String name) {
-    return new CommandError("Could not find a coordinate for node " + Quoting.go(name));
+    return new CommandError(
+        "Could not find a coordinate for node " + Quoting.go(name),
+        List.of("\"consul members\" lists the names of the nodes."));
   }
 }

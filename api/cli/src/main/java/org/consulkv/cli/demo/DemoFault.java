@@ -87,7 +87,7 @@ public final class DemoFault extends Command {
         return ExitCode.OK;
       }
     } catch (ClientError e) {
-      reason = e.text().replaceFirst(".*: ", "");
+      reason = e.fault() == NetworkFault.UNREACHABLE ? "connection refused" : e.reason();
       if (e.fault() == NetworkFault.CLOSED) {
         return terminal.fail("Error: the demo has stopped before it reported the result");
       }

@@ -69,7 +69,7 @@ final class Contents {
           .byFolder(Format.stem(name), format.get(), format.get().parse(content, warn))
           .forEach((folder, node) -> flatten(folder, node, origin, 0));
     } catch (MalformedFile e) {
-      throw new CommandError("Error! " + origin + ":" + e.getMessage());
+      throw CommandError.inFile("Error! " + origin + ":" + e.getMessage());
     }
   }
 

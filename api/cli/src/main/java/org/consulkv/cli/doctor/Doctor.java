@@ -88,8 +88,8 @@ public final class Doctor extends ClientCommand {
       }
       ClientError error = response.unexpected();
       if (error.kind() == FailureKind.BAD_REQUEST && !ignore.all().isEmpty()) {
-        // The agent's reason, in parentheses, starts with the name of the only parameter.
-        throw new CommandError(error.text().replaceFirst("(?s)^.*?\\((.*)\\)$", "Error! -$1"));
+        // The agent's reason starts with the name of the only parameter.
+        throw new CommandError("Error! -" + error.reason());
       }
       return unanswered(error);
     } catch (ClientError e) {
@@ -126,10 +126,8 @@ public final class Doctor extends ClientCommand {
     if (status == 200 || status == 404) {
       return "Check that the address is that of an agent of consul-kv 2.0 or later.";
     }
-    // A proxy that verifies clients only says so in its body, and sends no kind.
-    boolean proxyNeedsTls =
-        status > 0 && error.text().matches("(?is).*(tls|x509|certificate|handshake).*");
-    if (error.fault().isTls() || error.kind() == FailureKind.TLS_REQUIRED || proxyNeedsTls) {
+
+    if (error.fault().isTls() || error.kind() == FailureKind.TLS_REQUIRED) {
       return "For HTTPS, start the address with https://, and set CONSUL_CACERT. If the agent"
           + " verifies clients, also set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY.";
     }

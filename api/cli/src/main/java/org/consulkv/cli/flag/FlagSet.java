@@ -104,7 +104,7 @@ public final class FlagSet {
     lastName = name;
     Flag flag = find(name);
     if (flag == null) {
-      throw new FlagError("flag provided but not defined: -" + name);
+      throw FlagError.unknown(name);
     }
     if (value != null) {
       accept(flag, value);

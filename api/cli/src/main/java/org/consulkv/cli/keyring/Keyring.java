@@ -1,8 +1,11 @@
 package org.consulkv.cli.keyring;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -67,7 +70,7 @@ public final class Keyring extends ClientCommand {
     }
     operations += (list.isOn() ? 1 : 0) + (listPrimary.isOn() ? 1 : 0);
     if (operations == 0) {
-      terminal.error(shortHelp());
+      terminal.usage(shortHelp());
       terminal.hint("Give one of -list, -list-primary, -install, -use and -remove.");
       return ExitCode.FAILED;
     }
@@ -135,5 +138,16 @@ public final class Keyring extends ClientCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    String key = install.text() + use.text() + remove.text();
+    GoBase64 decoded = GoBase64.decode(key.getBytes(StandardCharsets.UTF_8));
+    boolean isValid =
+        decoded.error().isEmpty() && List.of(16, 24, 32).contains(decoded.bytes().length());
+    return key.isEmpty() || isValid
+        ? List.of()
+        : List.of("\"consul keygen\" prints a valid gossip key.");
   }
 }

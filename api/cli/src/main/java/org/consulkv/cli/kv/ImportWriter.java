@@ -76,7 +76,10 @@ final class ImportWriter {
         GoBase64.decode(JsonObject.textOf(entry.find("value")).getBytes(StandardCharsets.UTF_8));
     if (!value.error().isEmpty()) {
       flush();
-      throw new CommandError("Error base 64 decoding value for key " + name + ": " + value.error());
+      throw new CommandError(
+          "Error base 64 decoding value for key " + name + ": " + value.error(),
+          List.of(
+              "In an export, each value is in Base64. For plain values, use \"consul kv sync\"."));
     }
     String key = prefix.isEmpty() || prefix.endsWith("/") ? prefix + name : prefix + "/" + name;
     // An export may contain keys such as "/a", which only transactions can create.

@@ -15,7 +15,6 @@ import org.consulkv.cli.json.JsonObject;
 
 /// Reads the argument with a key or prefix.
 final class KeyArgument {
-  private static final String TOO_MANY = "Too many arguments";
 
   private static final int MAX_NAMES = 2000;
   private static final int MAX_LEVELS = 5;
@@ -26,7 +25,7 @@ final class KeyArgument {
   /// @throws CommandError if there are too many arguments
   static String of(List<String> arguments) {
     if (arguments.size() > 1) {
-      throw new CommandError(TOO_MANY + " (expected 1, got " + arguments.size() + ")");
+      throw CommandError.surplus("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
     String key = arguments.isEmpty() ? "" : arguments.getFirst();
     return key.startsWith("/") ? key.substring(1) : key;
@@ -34,7 +33,7 @@ final class KeyArgument {
 
   /// Adds a hint to the error of [#of], should that be printed.
   static void explainSurplus(String hint, Terminal terminal) {
-    terminal.hintAfter(TOO_MANY, () -> List.of(hint));
+    terminal.hintAfterSurplus(() -> List.of(hint));
   }
 
   /// Explains a final `*`, which is only a character of the name.

@@ -73,7 +73,7 @@ public final class KvEdit extends ClientCommand {
         return ExitCode.OK;
       } catch (CommandError e) {
         // Printed here, because after an interrupt the process ends with this block.
-        return terminal.fail(e.text());
+        return terminal.fail(e);
       } finally {
         release(draft, finished, terminal);
       }

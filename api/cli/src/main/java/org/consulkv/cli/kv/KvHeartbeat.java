@@ -5,6 +5,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -70,5 +71,12 @@ public final class KvHeartbeat extends ClientCommand {
     Request request =
         client.put("/v1/kv-heartbeat/" + PercentEncoding.key(key)).param("status", status.text());
     return note.isSet() ? request.param("note", note.text()) : request;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isNotFound()
+        ? List.of("Write the key with \"consul kv put -check-ttl=30s KEY VALUE\" first.")
+        : List.of();
   }
 }

@@ -61,6 +61,7 @@ public final class KvHistory extends ClientCommand {
     Response response = KvPair.orExplained(request.send());
     if (response.status() == KvPair.NOT_FOUND) {
       terminal.error("Error! No history exists for: " + key);
+      terminal.hint("For a folder, add -recurse before its name. \"consul kv ls\" lists the keys.");
       KeyArgument.noteNeighbour(client, key, terminal);
       return ExitCode.FAILED;
     }

@@ -4,9 +4,12 @@ import java.io.File;
 import java.util.List;
 import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
@@ -82,7 +85,10 @@ public final class KvPut extends ClientCommand {
       return terminal.fail("Error! Missing KEY argument");
     }
     if (arguments.size() > 2) {
-      terminal.error("Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
+      int _ =
+          terminal.fail(
+              CommandError.surplus(
+                  "Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")"));
       if (!hasMisplacedOptions()
           && arguments.stream().noneMatch(it -> it.matches("--?[a-zA-Z].*"))) {
         terminal.hint("The arguments are KEY and VALUE. Put quotes around a value with spaces.");
@@ -132,7 +138,7 @@ public final class KvPut extends ClientCommand {
 
   @Override
   protected int onInvalidFlags(FlagError error, Terminal terminal) {
-    if (error.text().matches(".*: -" + DATA_OPTIONS)) {
+    if (error.unknownName().matches(DATA_OPTIONS)) {
       terminal.hint(DATA_HINT);
     }
     return ExitCode.FAILED;
@@ -224,5 +230,14 @@ public final class KvPut extends ClientCommand {
   private static int reportSuccess(String key, Terminal terminal) {
     terminal.print("Success! Data written to: " + key);
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.kind() == FailureKind.REFUSED && session.isSet()
+        ? List.of(
+            "-session needs the ID of a live session. To run a program under a lock, use \"consul"
+                + " lock\".")
+        : List.of();
   }
 }

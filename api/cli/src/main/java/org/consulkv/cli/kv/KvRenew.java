@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
@@ -38,7 +39,9 @@ public final class KvRenew extends ClientCommand {
     Request request = client.put("/v1/kv-renew/" + PercentEncoding.key(key));
     request.paramIf(ttl.isSet(), "ttl", ttl.text());
     if (!KvWrite.send(request)) {
-      return terminal.fail("Error! Did not renew " + key + ": it does not exist or has no TTL");
+      throw new CommandError(
+          "Error! Did not renew " + key + ": it does not exist or has no TTL",
+          List.of("To give a key a TTL, write it with \"consul kv put -ttl=30s KEY VALUE\"."));
     }
     terminal.print("Success! Renewed: " + key);
     return ExitCode.OK;

@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
@@ -127,11 +128,7 @@ public final class Lock extends ClientCommand {
     } else if (monitorRetry.number() < 0) {
       return terminal.fail("Number for 'monitor-retry' must be >= 0");
     }
-    if (agentless.isOn()) {
-      terminal.hintAfter(
-          "Missing node registration",
-          () -> List.of("-agentless needs consul-kv 2.1 or later on all servers."));
-    }
+
     String prefix = arguments.getFirst().replaceFirst("^/", "").replaceFirst("/+$", "");
     String program = String.join(" ", words);
     LockRun.Plan plan =
@@ -148,5 +145,12 @@ public final class Lock extends ClientCommand {
             // Consul sends SIGTERM after an interrupt.
             StopSignals.of(stopSignal, it -> it.equals(Signal.INT) ? Signal.TERM : it));
     return new LockRun(plan, new LockRequests(client, agentless.isOn()), terminal).run();
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return agentless.isOn() && failed.isInvalid() && failed.path().equals("/v1/session/create")
+        ? List.of("-agentless needs consul-kv 2.1 or later on all servers.")
+        : List.of();
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.cli.operator;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -12,6 +13,9 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul operator raft remove-peer`.
 public final class RaftRemovePeer extends ClientCommand {
+  static final String SERVER_IDS =
+      "Give a value of the column ID of \"consul operator raft list-peers\".";
+
   private final Flag address =
       flags.string("address", "HOST:PORT", "Selects the server by its address");
   private final Flag id = flags.string("id", "ID", "Selects the server by its node ID");
@@ -47,5 +51,10 @@ public final class RaftRemovePeer extends ClientCommand {
     client.delete("/v1/operator/raft/peer").param(which.name(), which.text()).sendOk().close();
     terminal.print("Removed peer with " + which.name() + " " + Quoting.go(which.text()));
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isInvalid() ? List.of(SERVER_IDS) : List.of();
   }
 }

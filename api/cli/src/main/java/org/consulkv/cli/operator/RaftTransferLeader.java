@@ -2,6 +2,7 @@ package org.consulkv.cli.operator;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -37,5 +38,10 @@ public final class RaftTransferLeader extends ClientCommand {
     request.sendOk().close();
     terminal.print("Success");
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isInvalid() && id.isSet() ? List.of(RaftRemovePeer.SERVER_IDS) : List.of();
   }
 }

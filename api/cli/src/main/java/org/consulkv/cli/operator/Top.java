@@ -8,6 +8,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ByteSize;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
@@ -55,7 +56,8 @@ public final class Top extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected at most 1, got " + arguments.size() + ")");
+      throw CommandError.surplus(
+          "Too many arguments (expected at most 1, got " + arguments.size() + ")");
     }
     String measure = MEASURES.stream().filter(sort.text()::equalsIgnoreCase).findFirst().orElse("");
     if (measure.isEmpty()) {

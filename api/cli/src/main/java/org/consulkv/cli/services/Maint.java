@@ -7,6 +7,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -165,5 +166,12 @@ public final class Maint extends ClientCommand {
       terminal.print(subject + "\n  Reason: " + check.text("Notes") + "\n");
     }
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isNotFound() && failed.path().startsWith("/v1/agent/service/")
+        ? List.of(ServicesDeregister.INSTANCE_IDS)
+        : List.of();
   }
 }

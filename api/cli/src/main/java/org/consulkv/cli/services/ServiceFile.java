@@ -9,7 +9,6 @@ import java.util.List;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.ShellWords;
-import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
@@ -36,10 +35,22 @@ final class ServiceFile {
     return services;
   }
 
-  /// Prepares a hint for the error about a missing file, whose path may be meant as a name.
-  static void explainName(String path, String option, Terminal terminal) {
-    if (!path.matches(".*[.](hcl|json)|.*/.*")) {
-      terminal.hintAfter("Open failed on " + path, () -> List.of(option + ShellWords.quote(path)));
+  /// Like [#read(String, HclReader)], for an argument that may be meant as a name.
+  ///
+  /// @param option the hint for a missing file, up to the name
+  static List<JsonObject> read(String path, HclReader hcl, String option) {
+    if (!path.matches(".*[.](hcl|json)|.*/.*") && !new File(path).exists()) {
+      var _ = content(path, List.of(option + ShellWords.quote(path)));
+    }
+    return read(path, hcl);
+  }
+
+  private static byte[] content(String path, List<String> hints) {
+    try {
+      return InputFiles.read(path);
+    } catch (IOException e) {
+      throw new CommandError(
+          "Error: config: Open failed on " + path + ". " + e.getMessage(), hints);
     }
   }
 
@@ -57,12 +68,7 @@ final class ServiceFile {
 
   /// @return whether the file has one of the blocks
   private static boolean addServices(String path, HclReader hcl, List<JsonObject> services) {
-    byte[] content;
-    try {
-      content = InputFiles.read(path);
-    } catch (IOException e) {
-      throw new CommandError("Error: config: Open failed on " + path + ". " + e.getMessage());
-    }
+    byte[] content = content(path, List.of());
     @Nullable Object file;
     try {
       file =
@@ -70,9 +76,16 @@ final class ServiceFile {
               ? hcl.read(new String(content, StandardCharsets.UTF_8))
               : JsonReader.read(content);
     } catch (IOException e) {
-      throw new CommandError("Error: failed to parse " + path + ": " + e.getMessage());
+      throw new CommandError(
+          "Error: failed to parse " + path + ": " + e.getMessage(), HclReader.hints(e));
     } catch (JsonError e) {
-      throw new CommandError("Error: failed to parse " + path + ": " + e.text());
+      throw new CommandError(
+          "Error: failed to parse " + path + ": " + e.text(),
+          path.matches(".*[.]ya?ml")
+              ? List.of(
+                  "Definitions are in HCL or JSON, not YAML. A file web.hcl has:"
+                      + " service { name = \"web\" port = 80 }")
+              : List.of());
     }
     if (!(file instanceof JsonObject object)) {
       throw unexpected(path);

@@ -5,6 +5,7 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -15,6 +16,10 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul services deregister`.
 public final class ServicesDeregister extends ClientCommand {
+  static final String INSTANCE_IDS =
+      "Give the ID of an instance on this agent; \"consul catalog service NAME\" lists IDs and"
+          + " nodes. For the node _agentless, give -agentless.";
+
   private final Flag id =
       flags.string("id", "ID", "ID of the instance; by default, the ID is the service name");
   private final Flag agentless =
@@ -54,8 +59,9 @@ public final class ServicesDeregister extends ClientCommand {
       ids.add(id.text());
     }
     for (String file : arguments) {
-      ServiceFile.explainName(file, "To remove an instance by its ID, give -id=", terminal);
-      for (JsonObject service : ServiceFile.read(file, hcl)) {
+
+      for (JsonObject service :
+          ServiceFile.read(file, hcl, "To remove an instance by its ID, give -id=")) {
         ids.add(Placement.idOf(service));
       }
     }
@@ -69,5 +75,10 @@ public final class ServicesDeregister extends ClientCommand {
       terminal.print("Deregistered service: " + service);
     }
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return failed.isNotFound() ? List.of(INSTANCE_IDS) : List.of();
   }
 }

@@ -4,10 +4,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
@@ -48,7 +51,7 @@ public final class ServicesRegister extends ClientCommand {
 
   @Override
   protected int onInvalidFlags(FlagError error, Terminal terminal) {
-    if (error.text().matches(".*: -(.*check.*|health.*|http|tcp|ttl|interval)")) {
+    if (error.unknownName().matches(".*check.*|health.*|http|tcp|ttl|interval")) {
       terminal.hint(
           "Define health checks in a file, or start the program with \"consul services run\".");
     }
@@ -74,11 +77,11 @@ public final class ServicesRegister extends ClientCommand {
       omitCorrectedOrder();
     }
     for (String file : arguments) {
-      ServiceFile.explainName(
-          file,
-          "Without a file, use options: consul services register -port=PORT -name=",
-          terminal);
-      services.addAll(ServiceFile.read(file, hcl));
+      services.addAll(
+          ServiceFile.read(
+              file,
+              hcl,
+              "Without a file, use options: consul services register -port=PORT -name="));
     }
     for (JsonObject service : services) {
       String shown = JsonObject.textOf(service.find("Name"));
@@ -89,7 +92,12 @@ public final class ServicesRegister extends ClientCommand {
                 .placement()
                 .register(client, client.put("/v1/agent/service/register"), service);
       } catch (ClientError e) {
-        return terminal.fail("Error registering service " + Quoting.go(shown) + ": " + e.text());
+        throw new CommandError(
+            "Error registering service " + Quoting.go(shown) + ": " + e.text(),
+            e.kind() == FailureKind.BAD_REQUEST
+                    && checks(service).stream().anyMatch(ServicesRegister::lacksInterval)
+                ? List.of("Add an interval to the check, such as interval = \"10s\".")
+                : List.of());
       }
       terminal.print("Registered service: " + shown);
       warnAboutUrls(shown, service, terminal);
@@ -113,14 +121,24 @@ public final class ServicesRegister extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Agents accept any URL, as Consul does. The warning omits it, because it may have a password.
-  private static void warnAboutUrls(String name, JsonObject service, Terminal terminal) {
+  private static List<@Nullable Object> checks(JsonObject service) {
     List<@Nullable Object> checks = new ArrayList<>();
     checks.add(service.find("Check"));
     if (service.find("Checks") instanceof List<?> more) {
       checks.addAll(more);
     }
-    for (Object check : checks) {
+    return checks;
+  }
+
+  private static boolean lacksInterval(@Nullable Object check) {
+    return check instanceof JsonObject fields
+        && Stream.of("Interval", "TTL", "AliasService", "AliasNode")
+            .allMatch(name -> fields.find(name) == null);
+  }
+
+  /// Agents accept any URL, as Consul does. The warning omits it, because it may have a password.
+  private static void warnAboutUrls(String name, JsonObject service, Terminal terminal) {
+    for (Object check : checks(service)) {
       if (check instanceof JsonObject fields
           && fields.find("HTTP") instanceof String url
           && !url.matches("(?is)|https?://.*")) {

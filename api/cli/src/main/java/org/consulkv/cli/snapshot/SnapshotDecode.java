@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputData;
@@ -53,7 +54,7 @@ public final class SnapshotDecode extends Command {
     } catch (FileNotFoundException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     } catch (IOException e) {
-      return terminal.fail("Error reading snapshot: " + e.getMessage());
+      throw new CommandError("Error reading snapshot: " + e.getMessage(), SnapshotFile.hints(e));
     }
     if (!omitted.isEmpty()) {
       terminal.error("Warning: the output omits\n  " + String.join("\n  ", omitted));

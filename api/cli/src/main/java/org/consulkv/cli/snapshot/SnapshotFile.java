@@ -10,6 +10,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,9 +62,9 @@ public final class SnapshotFile {
       file.readAll(tar, sink);
       tar.skip(Long.MAX_VALUE);
     } catch (EOFException e) {
-      throw new IOException("failed to decompress snapshot: unexpected EOF", e);
+      throw new NotGzip("unexpected EOF", e);
     } catch (ZipException e) {
-      throw new IOException("failed to decompress snapshot: " + e.getMessage(), e);
+      throw new NotGzip(String.valueOf(e.getMessage()), e);
     }
     file.check();
     return file.meta;
@@ -96,7 +97,7 @@ public final class SnapshotFile {
     try {
       return new GZIPInputStream(buffered, 1 << 16);
     } catch (ZipException e) {
-      throw new IOException("failed to decompress snapshot: gzip: invalid header", e);
+      throw new NotGzip("gzip: invalid header", e);
     }
   }
 
@@ -181,6 +182,21 @@ public final class SnapshotFile {
     if (sums.containsKey("meta.json") || sums.containsKey("state.bin")) {
       throw new IOException(
           "failed checking integrity of snapshot: list missing hash for some files");
+    }
+  }
+
+  /// Returns the next steps after an error of [#read].
+  public static List<String> hints(IOException error) {
+    return error instanceof NotGzip
+        ? List.of(
+            "The file is corrupt, or not from \"consul snapshot save\". Load the output of"
+                + " \"consul kv export\" with \"consul kv import @FILE\".")
+        : List.of();
+  }
+
+  private static final class NotGzip extends IOException {
+    NotGzip(String reason, IOException cause) {
+      super("failed to decompress snapshot: " + reason, cause);
     }
   }
 }

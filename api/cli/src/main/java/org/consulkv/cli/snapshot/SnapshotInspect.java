@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
@@ -58,7 +59,7 @@ public final class SnapshotInspect extends Command {
     } catch (FileNotFoundException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     } catch (IOException e) {
-      return terminal.fail("Error reading snapshot: " + e.getMessage());
+      throw new CommandError("Error reading snapshot: " + e.getMessage(), SnapshotFile.hints(e));
     }
     if (format.isJson()) {
       InspectText.printJson(meta, contents, terminal);

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
@@ -69,7 +71,13 @@ public final class SnapshotRestore extends ClientCommand {
             progress.then("Restoring");
             return in;
           };
-      request.body(upload, bytes).sendOk().close();
+      try {
+        request.body(upload, bytes).sendOk().close();
+      } catch (ClientError e) {
+        throw e.kind() == FailureKind.REFUSED
+            ? new CommandError(failure() + ": " + e.text(), damageHints(data))
+            : e;
+      }
     } catch (IOException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     }
@@ -92,7 +100,7 @@ public final class SnapshotRestore extends ClientCommand {
               },
               dryRun.isOn());
     } catch (IOException e) {
-      throw new CommandError(failure() + ": " + e.getMessage());
+      throw new CommandError(failure() + ": " + e.getMessage(), SnapshotFile.hints(e));
     }
     for (ImportReport report : reports) {
       report.print(terminal);
@@ -104,6 +112,16 @@ public final class SnapshotRestore extends ClientCommand {
                 + "  "
                 + String.join("\n  ", report.lostProtections()));
       }
+    }
+  }
+
+  /// Reads a file that the server has refused, to find out whether it is damaged.
+  private static List<String> damageHints(InputData data) {
+    try {
+      var _ = SnapshotFile.read(data.rewind(), _ -> {}, false);
+      return List.of();
+    } catch (IOException e) {
+      return SnapshotFile.hints(e);
     }
   }
 }

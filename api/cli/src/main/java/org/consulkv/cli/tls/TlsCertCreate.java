@@ -78,7 +78,7 @@ public final class TlsCertCreate extends Command {
     String kind = server.isOn() ? "server" : client.isOn() ? "client" : "cli";
     String caFile = ca.isSet() ? ca.text() : domain.text() + "-agent-ca.pem";
     String keyFile = key.isSet() ? key.text() : domain.text() + "-agent-ca-key.pem";
-    Issuer issuer = issuer(caFile, keyFile, terminal);
+    Issuer issuer = issuer(caFile, keyFile);
     if (server.isOn()) {
       terminal.print(WARNING);
     }
@@ -95,15 +95,13 @@ public final class TlsCertCreate extends Command {
     return ExitCode.OK;
   }
 
-  private static Issuer issuer(String caFile, String keyFile, Terminal terminal) {
+  private static Issuer issuer(String caFile, String keyFile) {
     try {
       return Issuer.read(Path.of(caFile), Path.of(keyFile));
     } catch (NoSuchFileException e) {
       String error = "Error reading CA: open " + e.getMessage() + ": no such file or directory";
-      terminal.hintAfter(
-          error,
-          () -> List.of("Run \"consul tls ca create\" first, or pass your CA with -ca and -key."));
-      throw new CommandError(error);
+      throw new CommandError(
+          error, List.of("Run \"consul tls ca create\" first, or pass your CA with -ca and -key."));
     } catch (IOException e) {
       throw new CommandError("Error reading CA: " + e.getMessage());
     }

@@ -3,6 +3,7 @@ package org.consulkv.cli.watch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
@@ -58,13 +59,29 @@ public final class WatchQuery {
       case "connect_leaf" ->
           "/v1/agent/connect/ca/leaf/"
               + PercentEncoding.segment(required(spec.service(), "service"));
-      default -> throw new CommandError("Unsupported watch type: " + spec.type());
+      default ->
+          throw new CommandError(
+              "Unsupported watch type: " + spec.type(),
+              List.of(
+                  "The usual values of -type are key, keyprefix, services, service, nodes, checks"
+                      + " and event."));
     };
   }
 
   private static String required(String value, String what) {
     if (value.isEmpty()) {
-      throw new CommandError("Must specify a single " + what + " to watch");
+      String hint =
+          switch (what) {
+            case "key" ->
+                "Name it with -key=KEY. For a folder, give -type=keyprefix and -prefix=PREFIX.";
+            case "prefix" ->
+                "Name it with -prefix=PREFIX. For one key, give -type=key and -key=KEY.";
+            case "service" -> "Name it with -service=NAME.";
+            default -> "";
+          };
+      throw new CommandError(
+          "Must specify a single " + what + " to watch",
+          hint.isEmpty() ? List.of() : List.of(hint));
     }
     return value;
   }

@@ -89,7 +89,11 @@ class KvPutTest {
     agent.on("PUT /v1/kv/foo", 413, "too large");
     assertThat(shell.run("kv", "put", "foo", "x")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo("Error! Failed writing data: Unexpected response code: 413 (too large)\n");
+        .isEqualTo(
+            """
+            Error! Failed writing data: Unexpected response code: 413 (too large)
+            Hint: Send less, or raise limits.kv_max_value_size on the agents.
+            """);
     assertThat(shell.run("kv", "put", "/foo", "x")).isEqualTo(1);
     assertThat(shell.err())
         .isEqualTo(

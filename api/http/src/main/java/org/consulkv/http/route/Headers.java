@@ -36,6 +36,9 @@ public final class Headers {
   /// Reports a problem with a request that has succeeded.
   public static final HeaderName WARNING = HeaderName.of("X-Consul-Warning");
 
+  /// The cause of each [#WARNING] about a policy, in the same order.
+  public static final HeaderName WARNING_KIND = HeaderName.of("X-Consul-Warning-Kind");
+
   public static final HeaderName LOCATION = HeaderName.of("Location");
 
   public static final byte[] JSON = line("Content-Type: application/json");

@@ -43,16 +43,20 @@ public final class RpcException extends RuntimeException {
 
   private final Reason reason;
   private final @Nullable Detail detail;
+  private final String problem;
 
   public RpcException(Reason reason, String message) {
-    super(message);
-    this.reason = reason;
-    detail = null;
+    this(reason, message, null);
   }
 
   public RpcException(Reason reason, String message, @Nullable Throwable cause) {
+    this(reason, message, message, cause);
+  }
+
+  private RpcException(Reason reason, String message, String problem, @Nullable Throwable cause) {
     super(message, cause);
     this.reason = reason;
+    this.problem = problem;
     detail = null;
   }
 
@@ -61,6 +65,18 @@ public final class RpcException extends RuntimeException {
     super(detail.phrase + explanation);
     reason = Reason.UNREACHABLE;
     this.detail = detail;
+    problem = detail.phrase + explanation;
+  }
+
+  /// The failure of a call, whose message names the other agent.
+  public static RpcException ofCall(
+      Reason reason, String address, String problem, @Nullable Throwable cause) {
+    return new RpcException(reason, "call to " + address + ": " + problem, problem, cause);
+  }
+
+  /// The message without the address of the other agent.
+  public String problem() {
+    return problem;
   }
 
   /// Decodes the error that another agent has sent.

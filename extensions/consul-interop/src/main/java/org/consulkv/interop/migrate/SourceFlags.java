@@ -1,5 +1,6 @@
 package org.consulkv.interop.migrate;
 
+import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Token;
@@ -56,7 +57,7 @@ final class SourceFlags {
     String tokenSource = tokenFile.isSet() ? "-from-token-file" : "CONSUL_FROM_TOKEN";
     var options =
         new Advice.Options("-from", "-from-token-file or CONSUL_FROM_TOKEN", tokenSource, "-from-");
-    Advice.install(client, options, terminal);
+    Advice.install(client, options, terminal, _ -> List.of());
     return client;
   }
 }

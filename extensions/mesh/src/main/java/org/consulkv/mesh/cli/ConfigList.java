@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -49,5 +50,10 @@ public final class ConfigList extends ClientCommand {
       terminal.print(entry.text(entry.has("Name") ? "Name" : "Kind"));
     }
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return EntryFlags.hintsOnKind(kind.text(), failed.kind());
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.mesh.cli;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -40,5 +41,10 @@ public final class ConfigRead extends ClientCommand {
     } catch (ClientError e) {
       return terminal.fail("Error reading config entry " + entry.label() + ": " + e.text());
     }
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return EntryFlags.hintsOnKind(entry.kind().text(), failed.kind());
   }
 }

@@ -22,6 +22,8 @@ import org.consulkv.cli.services.HclReader;
 
 /// `consul config write`.
 public final class ConfigWrite extends ClientCommand {
+  private static final String UNDECODABLE = "Failed to decode config entry input: ";
+
   private final Flag cas =
       flags.toggle("cas", "Writes only if the entry still has the index in -modify-index");
   private final Flag modifyIndex =
@@ -73,7 +75,9 @@ public final class ConfigWrite extends ClientCommand {
             "Error writing config entry " + label + ": its ModifyIndex is not the expected one");
       }
     } catch (ClientError e) {
-      return terminal.fail("Error writing config entry " + label + ": " + e.text());
+      throw new CommandError(
+          "Error writing config entry " + label + ": " + e.text(),
+          EntryFlags.hintsOnKind(kind, e.kind()));
     }
     terminal.print("Config entry written: " + label);
     return ExitCode.OK;
@@ -100,10 +104,10 @@ public final class ConfigWrite extends ClientCommand {
       }
       problem = "expected an entry with Kind and Name";
     } catch (IOException e) {
-      problem = e.getMessage();
+      throw new CommandError(UNDECODABLE + e.getMessage(), HclReader.hints(e));
     } catch (JsonError e) {
       problem = e.text();
     }
-    throw new CommandError("Failed to decode config entry input: " + problem);
+    throw new CommandError(UNDECODABLE + problem);
   }
 }

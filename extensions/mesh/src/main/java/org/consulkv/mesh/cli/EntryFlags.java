@@ -1,5 +1,7 @@
 package org.consulkv.mesh.cli;
 
+import java.util.List;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
@@ -33,5 +35,16 @@ record EntryFlags(Flag kind, Flag name) {
   /// The entry in messages.
   String label() {
     return kind.text() + "/" + name.text();
+  }
+
+  /// Returns a hint if the agent has rejected a request, and the kind of entry is an unusual one.
+  static List<String> hintsOnKind(String kind, FailureKind failure) {
+    boolean isRejected =
+        failure == FailureKind.BAD_REQUEST
+            || failure == FailureKind.REFUSED
+            || failure == FailureKind.EXCLUDED;
+    return isRejected && !kind.matches("service-defaults|proxy-defaults|service-intentions")
+        ? List.of("The usual kinds are service-defaults, proxy-defaults and service-intentions.")
+        : List.of();
   }
 }

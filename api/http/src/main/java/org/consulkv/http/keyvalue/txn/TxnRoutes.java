@@ -123,7 +123,9 @@ public final class TxnRoutes {
   }
 
   private static Response reply(ApiRequest request, TxnResult result) {
-    return request.reply(result.isCommitted() ? 200 : 409).errorKind(ErrorKind.CONFLICT);
+    return request
+        .reply(result.isCommitted() ? 200 : 409)
+        .errorKind(result.isDenied() ? ErrorKind.FORBIDDEN : ErrorKind.CONFLICT);
   }
 
   private record Extensions(ApiRequest request) implements TxnBody.Extensions {

@@ -28,6 +28,7 @@ import org.consulkv.server.security.acl.PolicyOperations.NewPolicy;
 import org.consulkv.server.security.acl.RoleOperations;
 import org.consulkv.server.security.acl.RoleOperations.NewRole;
 import org.consulkv.server.security.acl.RoleView;
+import org.consulkv.server.security.acl.RuleWarning;
 import org.consulkv.state.acl.Policy;
 
 /// `/v1/acl/policy`, `/v1/acl/policies`, `/v1/acl/role` and `/v1/acl/roles`.
@@ -115,8 +116,9 @@ record PolicyRoutes(ReadHandler reading) {
   /// Rules without effect are accepted, so they are reported in headers and in the log.
   private static void answerWrite(ApiRequest request, Policy policy) {
     Response reply = request.reply(200);
-    for (String warning : PolicyOperations.logWarnings(policy)) {
-      reply.header(Headers.WARNING, warning.replaceAll("[^ -~]", "?"));
+    for (RuleWarning warning : PolicyOperations.logWarnings(policy)) {
+      reply.header(Headers.WARNING, warning.text().replaceAll("[^ -~]", "?"));
+      reply.header(Headers.WARNING_KIND, warning.kind().text());
     }
     request.json(reply, json -> AclJson.POLICY.write(json, policy));
   }

@@ -7,7 +7,7 @@ import { encodePath, param } from "../core/router.js";
 import { ACL_READ } from "./kinds.js";
 
 /** @typedef {{ Resource: string, Name: string, Prefix: boolean, Access: string }} Rule */
-/** @typedef {{ Error?: string, Rules?: Rule[], Warnings?: string[] }} RuleCheck */
+/** @typedef {{ Error?: string, Rules?: Rule[], Warnings?: string[], Lines?: number[] }} RuleCheck */
 
 const NAMED_RESOURCES = ["key", "service", "node", "agent", "session", "event", "query"];
 
@@ -23,13 +23,9 @@ export const checkRules = (text) =>
  * @returns {import("../components/code-editor.js").Finding[]}
  */
 export function ruleFindings(check) {
-  if (check?.Error) return [{ status: "critical", text: check.Error, line: lineOf(check.Error) }];
-  return check?.Warnings?.map((text) => ({ status: "warning", text, line: lineOf(text) })) ?? [];
-}
-
-/** @param {string} message of the server, in which quoted text is the user's */
-function lineOf(message) {
-  return Number(/\b(?:At|line) (\d+)/.exec(message.replace(/"(?:[^"\\]|\\.)*"/g, ""))?.[1]) || undefined;
+  const lineOf = (/** @type {number} */ index) => check?.Lines?.[index] || undefined;
+  if (check?.Error) return [{ status: "critical", text: check.Error, line: lineOf(0) }];
+  return check?.Warnings?.map((text, index) => ({ status: "warning", text, line: lineOf(index) })) ?? [];
 }
 
 /** @param {RuleCheck | undefined} check */

@@ -61,12 +61,28 @@ export async function transact(operations) {
   } catch (error) {
     if (!(error instanceof ApiError && error.status === 409)) throw error;
     const { OpIndex, What } = JSON.parse(error.message).Errors[0];
-    const { Verb, Key, Binding } = operations[OpIndex];
+    const { Verb, Key, Index, Binding } = operations[OpIndex];
     const reason = Verb === "delete-cas" ? "was changed meanwhile" : "exists already";
-    const message = /index is stale| exists$/.test(What) ? `The key ${Key} ${reason}.` : What;
+    const isConditional = ["cas", "delete-cas", "check-not-exists"].includes(Verb);
+    const isStale = isConditional && !error.isDenied && (await differsFrom(Key, Index ?? 0));
+    const message = isStale ? `The key ${Key} ${reason}.` : What;
     const needs = rule(Verb === "delete-tree" ? "key_prefix" : "key", Key, "write");
     const forChecks = "\n# and node:read and service:read for the checks that it names, node:write for its own";
-    throw new ApiError(error.status, message, Binding ? needs + forChecks : needs);
+    throw new ApiError(error.status, message, Binding ? needs + forChecks : needs, error.kind);
+  }
+}
+
+/**
+ * Whether a key exists with another index than the expected one. A transaction reports that only in words.
+ * @param {string} key
+ * @param {number} index 0 if the key must not exist
+ */
+async function differsFrom(key, index) {
+  try {
+    const body = JSON.stringify([{ KV: { Verb: "get", Key: key } }]);
+    return (await fetchJson({ path: "txn", method: "PUT", body })).Results[0].KV.ModifyIndex !== index;
+  } catch {
+    return false; // the agent's own words are shown
   }
 }
 

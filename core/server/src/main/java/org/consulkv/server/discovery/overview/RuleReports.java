@@ -1,6 +1,7 @@
 package org.consulkv.server.discovery.overview;
 
 import static org.consulkv.server.format.json.FieldOption.OMIT_NULL;
+import static org.consulkv.server.format.json.JsonTypes.INT32;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.RuleParser;
+import org.consulkv.server.security.acl.RuleWarning;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclId;
@@ -46,13 +48,19 @@ public final class RuleReports {
   private RuleReports() {}
 
   /// Either an error, or the merged rules and the warnings.
+  ///
+  /// @param lines the line of the error, or of each warning; 0 for none
   public record Parsed(
-      @Nullable String error, @Nullable List<Rule> rules, @Nullable List<String> warnings) {
+      @Nullable String error,
+      @Nullable List<Rule> rules,
+      @Nullable List<String> warnings,
+      List<Integer> lines) {
     public static final JsonMapping<Parsed> JSON =
         JsonMapping.of(Parsed.class)
             .field("Error", OMIT_NULL)
             .field("Rules", RULES, OMIT_NULL)
-            .field("Warnings", OMIT_NULL);
+            .field("Warnings", OMIT_NULL)
+            .field("Lines", INT32.list());
   }
 
   /// Parses the rules of a policy. Invalid rules are a result and not a failure.
@@ -72,9 +80,15 @@ public final class RuleReports {
       Parsed parsed;
       try {
         Authorizer merged = Authorizer.of(RuleParser.parse(text), false);
-        parsed = new Parsed(null, sorted(merged), RuleParser.warnings(text));
-      } catch (ApiException e) {
-        parsed = new Parsed(e.getMessage(), null, null);
+        List<RuleWarning> warnings = RuleParser.warnings(text);
+        parsed =
+            new Parsed(
+                null,
+                sorted(merged),
+                warnings.stream().map(RuleWarning::text).toList(),
+                warnings.stream().map(RuleWarning::line).toList());
+      } catch (RuleParser.InvalidRules e) {
+        parsed = new Parsed(e.getMessage(), null, null, List.of(e.line()));
       }
       return CompletableFuture.completedFuture(parsed);
     }

@@ -2,6 +2,7 @@ package org.consulkv.server.keyvalue.txn;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
@@ -84,6 +85,12 @@ public final class TxnOperations {
       Caller caller = context.caller();
       Authorizer rules = caller.authorizer();
       CompletableFuture<TxnOutcome> outcome;
+      var isDenied = new AtomicBoolean();
+      Runnable onDenial =
+          () -> {
+            isDenied.set(true);
+            caller.audit().denied();
+          };
       List<Failure> foreign = TxnPermissions.deniedSessions(context, transaction);
       if (!foreign.isEmpty()) {
         caller.audit().denied();
@@ -93,7 +100,7 @@ public final class TxnOperations {
             new TxnPermissions(rules, context.snapshot(), context.probePermissions())
                 .denied(transaction);
         if (!denied.isEmpty()) {
-          caller.audit().denied();
+          onDenial.run();
         }
         outcome =
             CompletableFuture.completedFuture(
@@ -109,18 +116,18 @@ public final class TxnOperations {
                     transaction,
                     caller.id(),
                     context.author(ChangeMessage.storable(message, context.snapshot())),
-                    caller.audit()::denied);
+                    onDenial);
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
           outcome = outcome.thenCompose(context::afterSettling);
         }
       }
-      return outcome.thenApply(done -> new TxnResult(done, rules));
+      return outcome.thenApply(done -> new TxnResult(done, rules, isDenied.get()));
     }
 
     @Override
     public TxnResult resultOf(Outcome outcome, Context context) {
       ProbePermissions.requireValid(outcome);
-      return new TxnResult(Transactions.outcome(outcome), context.caller().authorizer());
+      return new TxnResult(Transactions.outcome(outcome), context.caller().authorizer(), false);
     }
   }
 

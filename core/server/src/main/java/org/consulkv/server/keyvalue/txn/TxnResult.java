@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 public final class TxnResult {
   private final TxnOutcome outcome;
   private final Authorizer caller;
+  private final boolean isDenied;
 
-  TxnResult(TxnOutcome outcome, Authorizer caller) {
+  TxnResult(TxnOutcome outcome, Authorizer caller, boolean isDenied) {
+    this.isDenied = isDenied;
     this.outcome = outcome;
     this.caller = caller;
   }
@@ -25,6 +27,11 @@ public final class TxnResult {
 
   public boolean isCommitted() {
     return outcome instanceof TxnOutcome.Committed;
+  }
+
+  /// Whether it was rolled back because the caller lacks a permission.
+  public boolean isDenied() {
+    return isDenied;
   }
 
   /// The reasons of a rollback; empty if the transaction was committed.

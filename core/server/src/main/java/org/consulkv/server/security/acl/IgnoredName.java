@@ -16,7 +16,14 @@ record IgnoredName(String name, int line, String rule, List<String> allowed) {
     return Quoting.go(Quoting.abbreviate(text, MAX_SHOWN_CHARS));
   }
 
-  String warning() {
+  RuleWarning warning() {
+    boolean isForeign =
+        rule.isEmpty() && Choices.nearest(name, allowed).isEmpty() && !name.endsWith("_prefix");
+    return new RuleWarning(
+        isForeign ? RuleWarning.Kind.FOREIGN_RULE : RuleWarning.Kind.UNKNOWN_NAME, line, text());
+  }
+
+  private String text() {
     return "line "
         + line
         + ": "

@@ -22,12 +22,12 @@ public final class PolicyOperations {
   private PolicyOperations() {}
 
   /// Logs and returns the rules of a written policy that have no effect.
-  public static List<String> logWarnings(Policy policy) {
-    List<String> warnings = RuleParser.warnings(policy.rules());
-    for (String warning : warnings) {
+  public static List<RuleWarning> logWarnings(Policy policy) {
+    List<RuleWarning> warnings = RuleParser.warnings(policy.rules());
+    for (RuleWarning warning : warnings) {
       LOG.atWarn()
           .addKeyValue("policy", policy.name())
-          .addKeyValue("warning", warning)
+          .addKeyValue("warning", warning.text())
           .log("part of an ACL policy has no effect");
     }
     return warnings;

@@ -53,7 +53,11 @@ public final class RuleParser {
 
   /// A rule whose name contains a `*`, which matches only itself.
   private record Wildcard(Resource resource, String name, int line) {
-    String warning() {
+    RuleWarning warning() {
+      return new RuleWarning(RuleWarning.Kind.WILDCARD, line, text());
+    }
+
+    private String text() {
       String start = name.substring(0, name.indexOf('*'));
       return "line "
           + line
@@ -65,6 +69,21 @@ public final class RuleParser {
           + " "
           + IgnoredName.shown(start)
           + " covers all names that start with the text before it";
+    }
+  }
+
+  /// Rules that cannot be parsed, or that have an invalid value.
+  public static final class InvalidRules extends ApiException {
+    private final int line;
+
+    private InvalidRules(int line, String message) {
+      super(ErrorKind.REFUSED, message);
+      this.line = line;
+    }
+
+    /// Counted from 1; 0 if it is unknown.
+    public int line() {
+      return line;
     }
   }
 
@@ -105,7 +124,7 @@ public final class RuleParser {
   /// names, then those with a `*` that looks like a wildcard, and counts the rest.
   ///
   /// @throws ApiException as [#parse]
-  public static List<String> warnings(String text) {
+  public static List<RuleWarning> warnings(String text) {
     RuleParser parser = afterReading(text);
     int rest = parser.ignored.size() + parser.wildcards.size() - MAX_WARNINGS;
     return Stream.concat(
@@ -113,7 +132,11 @@ public final class RuleParser {
                     parser.ignored.stream().map(IgnoredName::warning),
                     parser.wildcards.stream().map(Wildcard::warning))
                 .limit(MAX_WARNINGS),
-            rest > 0 ? Stream.of("further names without effect: " + rest) : Stream.empty())
+            rest > 0
+                ? Stream.of(
+                    new RuleWarning(
+                        RuleWarning.Kind.OMITTED, 0, "further names without effect: " + rest))
+                : Stream.empty())
         .toList();
   }
 
@@ -181,7 +204,7 @@ public final class RuleParser {
     try {
       tree = HclParser.parse(text, MAX_VALUES);
     } catch (SyntaxException e) {
-      throw new ApiException(ErrorKind.REFUSED, UNREADABLE + e.getMessage(), e);
+      throw new InvalidRules(e.line(), UNREADABLE + e.getMessage());
     }
     for (SyntaxNode.Field entry : tree.entries()) {
       String word = Ascii.lower(entry.name());
@@ -286,8 +309,8 @@ public final class RuleParser {
     }
     SyntaxNode.Text policy = text(settings, POLICY, resource);
     if (policy == null) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
+      throw new InvalidRules(
+          settings.line(),
           String.format(
               Locale.ROOT,
               "Invalid %s policy: missing in line %d%s: policy must be %s%s",
@@ -295,7 +318,7 @@ public final class RuleParser {
               settings.line(),
               in(word, name),
               levels(resource),
-              ignored.size() > earlier ? "; " + ignored.get(earlier).warning() : ""));
+              ignored.size() > earlier ? "; " + ignored.get(earlier).warning().text() : ""));
     }
     Access access =
         access(resource, Ascii.lower(policy.value()))
@@ -342,7 +365,7 @@ public final class RuleParser {
   }
 
   private static ApiException unreadable(SyntaxNode at, String problem) {
-    return new ApiException(ErrorKind.REFUSED, UNREADABLE + "line " + at.line() + ": " + problem);
+    return new InvalidRules(at.line(), UNREADABLE + "line " + at.line() + ": " + problem);
   }
 
   private static ApiException notABlock(SyntaxNode at, String word) {
@@ -359,8 +382,8 @@ public final class RuleParser {
   /// Programs search for the phrase before the first colon.
   private static ApiException invalid(
       String what, SyntaxNode.Text value, String rule, Resource resource) {
-    return new ApiException(
-        ErrorKind.REFUSED,
+    return new InvalidRules(
+        value.line(),
         String.format(
             Locale.ROOT,
             "Invalid %s policy: %s in line %d%s: must be %s",

@@ -182,6 +182,7 @@ class RuleParserTest {
         node "n" { policy = "read" intentions = "read" }
         """;
     assertThat(RuleParser.warnings(rules))
+        .map(RuleWarning::text)
         .containsExactly(
             "line 1: \"keys_prefix\" is not a kind of rule and has no effect; did you mean"
                 + " \"key_prefix\"?",
@@ -195,7 +196,10 @@ class RuleParserTest {
 
   @Test
   void boundsTheNumberAndLengthOfWarnings() {
-    List<String> warnings = RuleParser.warnings(("x".repeat(1000) + " = 1\n").repeat(100));
+    List<String> warnings =
+        RuleParser.warnings(("x".repeat(1000) + " = 1\n").repeat(100)).stream()
+            .map(RuleWarning::text)
+            .toList();
     assertThat(warnings).hasSize(9).endsWith("further names without effect: 92");
     assertThat(String.join("", warnings)).hasSizeLessThan(3000);
   }
@@ -212,14 +216,25 @@ class RuleParserTest {
     String rules = "operator = \"read\"\nkey_prefix \"teams/pay/*\" { policy = \"write\" }";
 
     assertThat(RuleParser.warnings(rules))
+        .map(RuleWarning::text)
         .containsExactly(
             "line 2: the * in \"teams/pay/*\" is not a wildcard and matches only itself; key_prefix"
                 + " \"teams/pay/\" covers all names that start with the text before it");
     assertThat(RuleParser.ignoredNames(rules)).isEmpty();
     assertThat(RuleParser.warnings("service \"*\" { policy = \"read\" }\n".repeat(20)))
+        .map(RuleWarning::text)
         .hasSize(9)
         .first()
         .asString()
         .contains("service_prefix \"\"");
+  }
+
+  @Test
+  void reportsTheKindAndLineOfEachWarning() {
+    assertThat(
+            RuleParser.warnings(
+                "keys = 1\nwormhole = 1\nwormhole_prefix = 1\nkey \"*\" { policy = \"read\" }"))
+        .map(warning -> warning.line() + " " + warning.kind().text())
+        .containsExactly("1 unknown-name", "2 foreign-rule", "3 unknown-name", "4 wildcard");
   }
 }

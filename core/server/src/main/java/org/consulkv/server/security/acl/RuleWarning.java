@@ -1,0 +1,24 @@
+package org.consulkv.server.security.acl;
+
+import org.consulkv.base.text.Ascii;
+
+/// A part of a valid policy that has no effect, or not the intended one.
+///
+/// @param line counted from 1; 0 if the warning concerns no single line
+public record RuleWarning(Kind kind, int line, String text) {
+  /// The cause, which programs get in the header `X-Consul-Warning-Kind`.
+  public enum Kind {
+    /// The name of a rule resembles none of ours, so it is no misspelling.
+    FOREIGN_RULE,
+    /// Any other name that is unknown.
+    UNKNOWN_NAME,
+    /// A name contains a `*`.
+    WILDCARD,
+    /// Counts the warnings that were omitted.
+    OMITTED;
+
+    public String text() {
+      return Ascii.lower(name()).replace('_', '-');
+    }
+  }
+}
