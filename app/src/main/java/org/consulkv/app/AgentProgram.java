@@ -21,6 +21,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.PidFile;
 import org.consulkv.environment.process.SystemdNotifier;
 import org.consulkv.http.HttpServer;
+import org.consulkv.limits.expiry.MissedTime;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.CloseTimeoutException;
 import org.consulkv.ports.SystemClock;
@@ -99,7 +100,7 @@ final class AgentProgram {
               clock,
               timers,
               randomSource,
-              ProcessResources.system(),
+              ProcessResources.system().withExpiry(new MissedTime(clock, timers)),
               _ -> true,
               secure.tokensCreated());
       int status = serve(loaded, secure, dependencies, shutdown);

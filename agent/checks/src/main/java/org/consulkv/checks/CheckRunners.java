@@ -36,6 +36,7 @@ public final class CheckRunners implements AutoCloseable {
   private final CheckSettings settings;
   private final Clock clock;
   private final Timers timers;
+  private final Timers ttlTimers;
   private final RandomSource randomSource;
   private final AliasSource aliases;
   private final ResultReporter reporter;
@@ -85,9 +86,23 @@ public final class CheckRunners implements AutoCloseable {
       AliasSource aliases,
       CheckListener listener,
       ProberFactory probers) {
+    this(settings, clock, timers, timers, randomSource, aliases, listener, probers);
+  }
+
+  /// @param ttlTimers end the TTLs; they may be later than `timers`, as after a pause
+  public CheckRunners(
+      CheckSettings settings,
+      Clock clock,
+      Timers timers,
+      Timers ttlTimers,
+      RandomSource randomSource,
+      AliasSource aliases,
+      CheckListener listener,
+      ProberFactory probers) {
     this.settings = settings;
     this.clock = clock;
     this.timers = timers;
+    this.ttlTimers = ttlTimers;
     this.randomSource = randomSource;
     this.aliases = aliases;
     this.probers = probers;
@@ -96,7 +111,8 @@ public final class CheckRunners implements AutoCloseable {
 
   /// Creates further runners with the same settings.
   public CheckRunners with(CheckListener listener, ProberFactory others) {
-    return new CheckRunners(settings, clock, timers, randomSource, aliases, listener, others);
+    return new CheckRunners(
+        settings, clock, timers, ttlTimers, randomSource, aliases, listener, others);
   }
 
   /// Starts a check, and stops the one with the same id. The definition must be valid, see
@@ -196,7 +212,7 @@ public final class CheckRunners implements AutoCloseable {
   private RunningCheck runner(CheckDefinition check, GracePeriod grace, Duration within) {
     int outputLimit = outputLimit(check);
     return switch (check.type()) {
-      case TTL -> new TtlCheck(check, grace, timers, reporter, outputLimit);
+      case TTL -> new TtlCheck(check, grace, ttlTimers, reporter, outputLimit);
       case ALIAS -> new AliasCheck(check, check.probe().alias(), aliases, reporter, outputLimit);
       default -> {
         Prober prober = probers.prober(check, outputLimit);

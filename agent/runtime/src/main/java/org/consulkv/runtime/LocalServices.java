@@ -128,6 +128,7 @@ final class LocalServices implements AutoCloseable {
                 config.checks().settings(),
                 dependencies.clock(),
                 dependencies.timers(),
+                dependencies.resources().expiry().extending(dependencies.timers()),
                 dependencies.randomSource(),
                 new LocalAliasSource(
                     state,

@@ -33,6 +33,7 @@ final class CheckComponents {
             dependencies.log()::status,
             dependencies.clock(),
             timers,
+            dependencies.resources().expiry(),
             dependencies.context().observer());
     probes =
         new ServerProbes(

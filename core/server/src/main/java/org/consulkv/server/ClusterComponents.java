@@ -7,6 +7,7 @@ import org.consulkv.server.cluster.activity.ActivityMaintenance;
 import org.consulkv.server.cluster.autopilot.Autopilot;
 import org.consulkv.server.cluster.autopilot.AutopilotConfigStore;
 import org.consulkv.server.cluster.autopilot.ReplicaComparison;
+import org.consulkv.server.cluster.condition.ForwarderMonitor;
 import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
@@ -24,6 +25,7 @@ final class ClusterComponents {
   final AutopilotConfigStore autopilotConfig;
   final ReplicaComparison replicas;
   final ServerConditions conditions;
+  final ForwarderMonitor forwarders;
   final Autopilot autopilot;
   final ActivityMaintenance activity;
 
@@ -59,6 +61,13 @@ final class ClusterComponents {
             store.checksums(),
             timers);
     conditions = ServerConditions.of(config.nodeId(), log, context.pool(), store::snapshot);
+    forwarders =
+        new ForwarderMonitor(
+            config.nodeId(),
+            context.pool(),
+            context.calls(),
+            dependencies.resources().expiry(),
+            clock);
     autopilot =
         new Autopilot(
             members,

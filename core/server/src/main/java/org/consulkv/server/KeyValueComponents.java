@@ -1,5 +1,6 @@
 package org.consulkv.server;
 
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -35,6 +36,7 @@ final class KeyValueComponents {
     RandomSource random = dependencies.random();
     ServerConfig config = dependencies.config();
     ClusterContext context = dependencies.context();
+    ExpiryGuard guard = dependencies.resources().expiry();
     CommandProposer writes = engine.writes;
 
     var lockDelays = new LockDelays(clock, config.limits().lockDelays());
@@ -51,6 +53,7 @@ final class KeyValueComponents {
             store::snapshot,
             discovery.virtualNode,
             timers,
+            guard,
             random,
             config.sessionTtlMin(),
             context.observer());
@@ -68,7 +71,8 @@ final class KeyValueComponents {
         new CriticalKeyReaper(
             writes, discovery.removals, store::snapshot, clock, timers, context.observer());
     maintenance =
-        new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
+        new KvMaintenance(
+            writes, store::snapshot, clock, timers, guard, syncs, config.limits().history());
 
     Capabilities capabilities = engine.capabilities;
     capabilities

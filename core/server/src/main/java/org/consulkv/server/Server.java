@@ -107,6 +107,7 @@ public final class Server implements AutoCloseable {
         .add("activity_maintenance", cluster.activity::start, cluster.activity::stop)
         .add("acl_maintenance", security.maintenance::start, security.maintenance::stop)
         .add("acl_replication", security.replicator::start, security.replicator::stop)
+        .add("forwarder_monitor", cluster.forwarders::start, cluster.forwarders::stop)
         .addTimed("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
         .addTimed("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)

@@ -35,6 +35,8 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.ServerPort;
 import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
+import org.consulkv.limits.expiry.ExpiryGuard;
+import org.consulkv.limits.expiry.MissedTime;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.login.LoginExtension;
 import org.consulkv.mesh.MeshExtension;
@@ -108,6 +110,8 @@ public final class EmbeddedAgent implements AutoCloseable {
               .toList();
       Clock clock = builder.time == null ? new SystemClock() : builder.time;
       Timers timers = builder.time == null ? startTimers() : builder.time;
+      // A test that moves the time expects its TTLs to expire exactly.
+      ExpiryGuard expiry = builder.time == null ? new MissedTime(clock, timers) : ExpiryGuard.NONE;
       agent =
           RunningAgent.startEmbedded(
               loaded,
@@ -118,7 +122,7 @@ public final class EmbeddedAgent implements AutoCloseable {
                   clock,
                   timers,
                   random,
-                  ProcessResources.system(),
+                  ProcessResources.system().withExpiry(expiry),
                   builder.reachable,
                   CompletableFuture.completedStage(null)),
               extensions(),

@@ -15,7 +15,11 @@ record Script(Consumer<Caller> steps) implements Workload {
   /// @param gen chooses the timing
   /// @param steps get the operator, and may block and assert
   static void run(Gen gen, int clients, Consumer<Caller> steps) {
-    var cluster = new ClusterSettings(3, clients, false, 1, LogSettings.DEFAULT, List.of());
+    run(gen, new ClusterSettings(3, clients, false, 1, LogSettings.DEFAULT, List.of()), steps);
+  }
+
+  /// The same with other agents than three servers.
+  static void run(Gen gen, ClusterSettings cluster, Consumer<Caller> steps) {
     var swarm = new Swarm(cluster, List.of(new Script(steps)), List.of(), Duration.ZERO);
     Simulation.run(gen.below(Integer.MAX_VALUE), "", _ -> swarm).requirePassed();
   }

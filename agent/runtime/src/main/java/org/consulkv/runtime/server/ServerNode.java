@@ -40,6 +40,7 @@ import org.consulkv.runtime.self.NodeRegistration;
 import org.consulkv.runtime.snapshot.ScheduledSnapshots;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
+import org.consulkv.server.cluster.condition.ForwarderMonitor;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.gateway.RequestLimit;
@@ -232,7 +233,8 @@ public record ServerNode(
               vote.candidate(),
               config.role().bootstrapExpect(),
               server.capacity().measure(),
-              log.log().timeWithoutLeader(recordedTerm, status.lastLogTerm()));
+              log.log().timeWithoutLeader(recordedTerm, status.lastLogTerm()),
+              dependencies.resources().expiry().lastMissed(ForwarderMonitor.REPORTED_AGE));
         },
         vote,
         log.file(),

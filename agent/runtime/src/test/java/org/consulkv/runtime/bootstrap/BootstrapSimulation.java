@@ -210,6 +210,7 @@ final class BootstrapSimulation {
                   other.expect,
                   0,
                   StateVersion.latest(),
+                  Duration.ZERO,
                   Duration.ZERO));
     }
 

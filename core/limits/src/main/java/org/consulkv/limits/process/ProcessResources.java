@@ -1,6 +1,7 @@
 package org.consulkv.limits.process;
 
 import java.util.concurrent.Executor;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
@@ -13,8 +14,14 @@ import org.consulkv.ports.SystemHeap;
 ///
 /// @param blocking runs each task on a thread of its own, which may wait for files or futures
 /// @param input counts the requests that are being received or parsed
+/// @param expiry extends TTLs while the agent is paused or overloaded
 public record ProcessResources(
-    Executor blocking, Pools pools, MemoryPlan memory, MemoryBudget input, Heap heap) {
+    Executor blocking,
+    Pools pools,
+    MemoryPlan memory,
+    MemoryBudget input,
+    Heap heap,
+    ExpiryGuard expiry) {
   /// Creates the threads for long computations.
   @FunctionalInterface
   public interface Pools {
@@ -22,18 +29,23 @@ public record ProcessResources(
     Executor of(String name, int threads);
   }
 
-  /// Virtual threads, [WorkerThreads] and the heap of this JVM.
+  /// Virtual threads, [WorkerThreads] and the heap of this JVM. No TTL is extended.
   public static ProcessResources system() {
     return new ProcessResources(
         Thread::startVirtualThread,
         WorkerThreads::of,
         MemoryPlan.PROCESS,
         MemoryBudget.INPUT,
-        new SystemHeap());
+        new SystemHeap(),
+        ExpiryGuard.NONE);
   }
 
   public ProcessResources withHeap(Heap other) {
-    return new ProcessResources(blocking, pools, memory, input, other);
+    return new ProcessResources(blocking, pools, memory, input, other, expiry);
+  }
+
+  public ProcessResources withExpiry(ExpiryGuard other) {
+    return new ProcessResources(blocking, pools, memory, input, heap, other);
   }
 
   /// Returns new threads for one kind of long work of requests.

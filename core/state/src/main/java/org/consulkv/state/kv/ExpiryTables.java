@@ -2,10 +2,12 @@ package org.consulkv.state.kv;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
+import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
 /// The deadlines of expiring keys, and the clock that they refer to. They are not part of the
@@ -48,6 +50,23 @@ public final class ExpiryTables {
   /// The TTL of a key; zero if it has none.
   public static Duration ttl(StateView view, Key key) {
     return Duration.ofNanos(view.first(ID, key, WatchSet.NONE).map(Deadline::ttlNanos).orElse(0L));
+  }
+
+  /// Counts the due keys in the order of their deadlines, up to the first that fails a test.
+  ///
+  /// @param test receives the TTL of a key, and the time by which it is overdue
+  public static int countDue(StateView view, int limit, BiPredicate<Duration, Duration> test) {
+    long nowNanos = elapsedNanos(view);
+    TreeScan<Deadline> scan = view.everything(DUE, WatchSet.NONE);
+    int count = 0;
+    for (Deadline next = scan.next(); next != null && count < limit; next = scan.next()) {
+      Duration overdue = Duration.ofNanos(nowNanos - next.dueNanos());
+      if (overdue.isNegative() || !test.test(Duration.ofNanos(next.ttlNanos()), overdue)) {
+        break;
+      }
+      count++;
+    }
+    return count;
   }
 
   static long elapsedNanos(StateView view) {

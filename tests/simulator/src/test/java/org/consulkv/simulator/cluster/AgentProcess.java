@@ -15,6 +15,7 @@ import org.consulkv.consensus.storage.GroupLayout;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
+import org.consulkv.limits.expiry.MissedTime;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
@@ -63,7 +64,8 @@ public final class AgentProcess {
             (_, threads) -> process.pool(threads),
             memory,
             new MemoryBudget(memory.bytes(HeapShare.INPUT), process),
-            new EmptyHeap());
+            new EmptyHeap(),
+            new MissedTime(process, process));
     process.spawn(() -> run(config));
   }
 

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.testkit.linearizability.Operation;
@@ -22,8 +23,9 @@ import org.consulkv.testkit.linearizability.Operation;
 public final class Locks implements Workload {
   private static final Duration TTL = Duration.ofSeconds(10);
 
-  /// A session expires after twice its TTL, and a new leader starts that time again.
-  private static final Duration MAX_EXPIRY = Duration.ofSeconds(30);
+  /// A session expires after twice its TTL, and a new leader starts that time again. The last
+  /// faults may have extended it.
+  private static final Duration MAX_EXPIRY = Duration.ofSeconds(30).plus(ExpiryGuard.MAX_EXTENSION);
 
   private final RegisterHistory.Keys locks = new RegisterHistory.Keys("lock/");
   private final List<Round> rounds = new ArrayList<>();

@@ -228,7 +228,8 @@ public final class Autopilot {
   }
 
   private ServerReport ownReport() {
-    return ServerReport.of(log.get(), identity.cluster().get(), "", 0, 0, Duration.ZERO);
+    return ServerReport.of(
+        log.get(), identity.cluster().get(), "", 0, 0, Duration.ZERO, Duration.ZERO);
   }
 
   private synchronized void answered(

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.PresenceOutput;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - the check was removed or replaced: the deadline is dropped;
 /// - a heartbeat has moved the deadline: it gets a later place;
+/// - the [ExpiryGuard] extends the TTL: the same;
 /// - the TTL has passed: the expiry is proposed, and a further visit verifies that it was applied;
 /// - the check is critical in the state: it gets a place in a minute. The deadline must stay,
 ///   because a heartbeat that was accepted before this leadership can still reach the log.
@@ -67,6 +69,7 @@ final class HeartbeatTimers {
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
   private final Clock clock;
+  private final ExpiryGuard guard;
   private final ServerObserver observer;
 
   /// Times are relative to this reading of the clock, so that they can be compared.
@@ -144,10 +147,15 @@ final class HeartbeatTimers {
   }
 
   HeartbeatTimers(
-      CommandProposer writes, Supplier<Snapshot> state, Clock clock, ServerObserver observer) {
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      Clock clock,
+      ExpiryGuard guard,
+      ServerObserver observer) {
     this.writes = writes;
     this.state = state;
     this.clock = clock;
+    this.guard = guard;
     this.observer = observer;
     originNanos = clock.nanos();
   }
@@ -256,10 +264,13 @@ final class HeartbeatTimers {
     for (int i = 0; i < limit && !queue.isEmpty() && queue.first().visitNanos <= nowNanos; i++) {
       Deadline deadline = queue.removeFirst();
       boolean isDue = deadline.dueNanos <= nowNanos;
+      Duration extension = isDue ? remainingExtension(deadline, nowNanos) : Duration.ZERO;
       if (!deadline.check.existsIn(now)) {
         deadlines.remove(deadline.id);
       } else if (isDue && hasFailed(deadline)) {
         enqueue(deadline, nowNanos + MAX_IDLE_NANOS);
+      } else if (isDue && extension.isPositive()) {
+        enqueue(deadline, nowNanos + extension.toNanos());
       } else if (isDue) {
         expired.computeIfAbsent(deadline.check.reporter(), _ -> new ArrayList<>()).add(deadline);
         enqueue(deadline, nowNanos + 1);
@@ -270,6 +281,11 @@ final class HeartbeatTimers {
     List<CompletableFuture<?>> reports = new ArrayList<>();
     expired.forEach((reporter, batch) -> reports.add(reportExpired(reporter, batch)));
     return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new));
+  }
+
+  private Duration remainingExtension(Deadline deadline, long nowNanos) {
+    return guard.remaining(
+        deadline.check.definition().ttl(), Duration.ofNanos(nowNanos - deadline.dueNanos));
   }
 
   /// The expiry must replace a loss of presence, which ends no session and removes nothing.

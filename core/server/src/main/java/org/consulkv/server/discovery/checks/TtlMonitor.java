@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
@@ -53,6 +54,7 @@ public final class TtlMonitor {
   private final Supplier<LogStatus> log;
   private final Clock clock;
   private final Timers timers;
+  private final ExpiryGuard guard;
   private final ServerObserver observer;
   private volatile @Nullable Term term;
 
@@ -69,6 +71,7 @@ public final class TtlMonitor {
       Supplier<LogStatus> log,
       Clock clock,
       Timers timers,
+      ExpiryGuard guard,
       ServerObserver observer) {
     this.sources = List.copyOf(sources);
     this.writes = writes;
@@ -76,6 +79,7 @@ public final class TtlMonitor {
     this.log = log;
     this.clock = clock;
     this.timers = timers;
+    this.guard = guard;
     this.observer = observer;
   }
 
@@ -159,7 +163,8 @@ public final class TtlMonitor {
   ///
   /// Threading: one round runs at a time, on any thread.
   private final class Term {
-    private final HeartbeatTimers deadlines = new HeartbeatTimers(writes, state, clock, observer);
+    private final HeartbeatTimers deadlines =
+        new HeartbeatTimers(writes, state, clock, guard, observer);
     private final PeriodicTask task =
         new PeriodicTask("ttl_monitor", timers, Backoff.fixed(MIN_PAUSE), this::run)
             .onFailure(this::failed);
@@ -177,6 +182,9 @@ public final class TtlMonitor {
       }
       for (int i = 0; i < ROUND_CHECKS && untracked.hasNext(); i++) {
         deadlines.track(untracked.next());
+      }
+      if (deadlines.size() > 0) {
+        round.onEnd(guard.watch()::cancel);
       }
       return deadlines.expire(ROUND_CHECKS).thenApply(_ -> pause(round));
     }

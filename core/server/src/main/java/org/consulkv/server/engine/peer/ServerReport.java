@@ -17,6 +17,7 @@ import org.consulkv.state.StateVersion;
 /// @param storeCapacity how many bytes of rows it can store; 0 if unknown
 /// @param stateVersion the latest state version that it supports
 /// @param leaderless for how long it had no leader before that of `lastTerm`; zero if unknown
+/// @param missed the time up to now in which it could not take renewals; usually zero
 public record ServerReport(
     String id,
     long lastTerm,
@@ -28,7 +29,8 @@ public record ServerReport(
     int expect,
     long storeCapacity,
     int stateVersion,
-    Duration leaderless) {
+    Duration leaderless,
+    Duration missed) {
 
   public static ServerReport of(
       LogStatus log,
@@ -36,7 +38,8 @@ public record ServerReport(
       String promisedTo,
       int expect,
       long storeCapacity,
-      Duration leaderless) {
+      Duration leaderless,
+      Duration missed) {
     return new ServerReport(
         log.id(),
         log.lastLogTerm(),
@@ -48,6 +51,7 @@ public record ServerReport(
         expect,
         storeCapacity,
         StateVersion.latest(),
-        leaderless);
+        leaderless,
+        missed);
   }
 }

@@ -2,10 +2,12 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -19,6 +21,7 @@ import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.SyncCommand;
@@ -30,6 +33,10 @@ import org.slf4j.LoggerFactory;
 /// The leader's periodic work on keys: logs the elapsed time and deletes expired keys, stores the
 /// settings of the history, drops old changes, and removes the parts of an abandoned sync. One
 /// timer serves all keys, and none runs while there are no expiring keys, history or staged parts.
+///
+/// The logged clock counts all time, also that in which renewals were missed. To extend a TTL, the
+/// leader lowers the number of due keys that its command may delete. That needs no change of the
+/// state, so it works at every state version.
 ///
 /// Threading: thread-safe; one round runs at a time, on any thread.
 public final class KvMaintenance {
@@ -45,9 +52,14 @@ public final class KvMaintenance {
   /// takes longer than syncing it, so that the rate does not depend on the latency of the log.
   private static final int BATCH = 2000;
 
+  /// Only the missed time in this last part of a TTL counts. Keys are deleted in the order of their
+  /// deadlines, so the extension of a long TTL would otherwise delay other keys hours later.
+  private static final Duration GUARDED_TTL = Duration.ofMinutes(1);
+
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
   private final Clock clock;
+  private final ExpiryGuard guard;
   private final RetentionClock retentionClock;
   private final PeriodicTask task;
   private final SyncProposer syncs;
@@ -59,11 +71,13 @@ public final class KvMaintenance {
       Supplier<Snapshot> state,
       Clock clock,
       Timers timers,
+      ExpiryGuard guard,
       SyncProposer syncs,
       Optional<HistoryRetention> configured) {
     this.writes = writes;
     this.state = state;
     this.clock = clock;
+    this.guard = guard;
     retentionClock = new RetentionClock(clock);
 
     this.syncs = syncs;
@@ -105,7 +119,8 @@ public final class KvMaintenance {
     var watches = new WatchSet();
     List<CompletableFuture<Outcome>> proposed = new ArrayList<>();
     if (KvQueries.nextExpiry(snapshot, watches).isPresent()) {
-      proposed.add(writes.proposeAsLeader(new ExtendedKvCommand.Expire(BATCH)));
+      round.onEnd(guard.watch()::cancel);
+      proposed.add(writes.proposeAsLeader(new ExtendedKvCommand.Expire(expiryLimit(snapshot))));
     }
     Optional<HistoryCommand> history = historyCommand(snapshot);
     history.ifPresent(command -> proposed.add(writes.proposeAsLeader(command)));
@@ -123,6 +138,18 @@ public final class KvMaintenance {
         .thenApply(_ -> pause(history));
   }
 
+  /// Returns the number of due keys that may be deleted now.
+  private int expiryLimit(Snapshot snapshot) {
+    if (guard.lastMissed(GUARDED_TTL.plus(ExpiryGuard.MAX_EXTENSION)).isZero()) {
+      return BATCH;
+    }
+    return ExpiryTables.countDue(
+        snapshot,
+        BATCH,
+        (ttl, overdue) ->
+            guard.remaining(Collections.min(List.of(ttl, GUARDED_TTL)), overdue).isZero());
+  }
+
   private static void failed(Throwable cause, int failures) {
     if (failures == 1) {
       LOG.atWarn()
@@ -135,6 +162,9 @@ public final class KvMaintenance {
   private Duration pause(Optional<HistoryCommand> last) {
     Snapshot snapshot = state.get();
     Duration next = KvQueries.nextExpiry(snapshot, WatchSet.NONE).orElse(INTERVAL);
+    if (next.isZero() && expiryLimit(snapshot) == 0) {
+      next = INTERVAL;
+    }
     boolean pruning =
         last.orElse(null) instanceof HistoryCommand.Prune prune
             && HistoryQueries.reachesBackTo(snapshot, prune.upToMillis());

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.time.Durations;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
@@ -17,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Invalidates sessions that are not renewed in time: after twice their TTL, measured on the leader
-/// from the creation, the last renewal, or the time at which this server became the leader.
+/// from the creation, the last renewal, or the time at which this server became the leader. The
+/// [ExpiryGuard] extends that time.
 ///
 /// If the command to destroy a session fails, it is retried a few times with increasing delays;
 /// then the session gets its full time again, as after a change of leader.
@@ -31,6 +33,7 @@ final class SessionTimers {
       Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(3));
 
   private final Timers timers;
+  private final Timers ttlTimers;
   private final Function<SessionId, CompletableFuture<?>> destroy;
   private final Map<SessionId, Deadline> deadlines = new HashMap<>();
 
@@ -47,8 +50,10 @@ final class SessionTimers {
   }
 
   /// @param destroy removes a session through the log
-  SessionTimers(Timers timers, Function<SessionId, CompletableFuture<?>> destroy) {
+  SessionTimers(
+      Timers timers, ExpiryGuard guard, Function<SessionId, CompletableFuture<?>> destroy) {
     this.timers = timers;
+    ttlTimers = guard.extending(timers);
     this.destroy = destroy;
   }
 
@@ -97,7 +102,7 @@ final class SessionTimers {
 
   private void schedule(Deadline deadline) {
     deadline.scheduled =
-        timers.after(Durations.multiply(deadline.ttl, TTL_MULTIPLIER), () -> expire(deadline));
+        ttlTimers.after(Durations.multiply(deadline.ttl, TTL_MULTIPLIER), () -> expire(deadline));
   }
 
   private void expire(Deadline deadline) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -58,6 +59,7 @@ public final class Sessions {
       Supplier<Snapshot> snapshots,
       VirtualNode virtualNode,
       Timers timers,
+      ExpiryGuard guard,
       RandomSource randomSource,
       Duration minTtl,
       ServerObserver observer) {
@@ -68,7 +70,7 @@ public final class Sessions {
     this.virtualNode = virtualNode;
     this.minTtl = minTtl;
     sweep = PeriodicTask.every("session_sweep", timers, SWEEP_INTERVAL, this::sweep);
-    this.timers = new SessionTimers(timers, this::expire);
+    this.timers = new SessionTimers(timers, guard, this::expire);
   }
 
   /// Creates a session. Its TTL starts when the command has been applied.

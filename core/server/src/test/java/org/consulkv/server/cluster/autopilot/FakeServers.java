@@ -81,6 +81,7 @@ final class FakeServers implements LogMembership, ServerClient {
             3,
             storeCapacities.getOrDefault(server.name(), 0L),
             StateVersion.latest(),
+            Duration.ZERO,
             Duration.ZERO);
     return CompletableFuture.completedFuture(report);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.server.keyvalue.keycheck.KeyChecks;
@@ -18,7 +19,11 @@ class HeartbeatTimersTest {
   private final TestServer node = new TestServer();
   private final HeartbeatTimers timers =
       new HeartbeatTimers(
-          node.server.writes(), node.store::snapshot, node.time, ServerObserver.NONE);
+          node.server.writes(),
+          node.store::snapshot,
+          node.time,
+          ExpiryGuard.NONE,
+          ServerObserver.NONE);
 
   private void bind(String key, int ttlSeconds) {
     long before = node.store.snapshot().index();

@@ -458,7 +458,18 @@ class StateUpgradeTest {
           ? CompletableFuture.failedFuture(new IllegalStateException("no answer"))
           : CompletableFuture.completedFuture(
               new ServerReport(
-                  server.id(), 0, 0, Duration.ZERO, "", "", "", 0, 0, version, Duration.ZERO));
+                  server.id(),
+                  0,
+                  0,
+                  Duration.ZERO,
+                  "",
+                  "",
+                  "",
+                  0,
+                  0,
+                  version,
+                  Duration.ZERO,
+                  Duration.ZERO));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
@@ -148,6 +149,7 @@ class KvMaintenanceTest {
             node.store::snapshot,
             node.time,
             node.time,
+            ExpiryGuard.NONE,
             new SyncProposer(new SeededRandomSource(1)),
             Optional.of(retention));
     maintenance.start();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.state.session.SessionId;
@@ -20,7 +21,7 @@ class SessionTimersTest {
   private final VirtualTime time = new VirtualTime();
   private final List<SessionId> ended = new ArrayList<>();
   private boolean logFails;
-  private final SessionTimers timers = new SessionTimers(time, this::end);
+  private final SessionTimers timers = new SessionTimers(time, ExpiryGuard.NONE, this::end);
 
   @Test
   void expireASessionAfterTwiceItsTtl() {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.http.HttpCall;
 import org.consulkv.simulator.http.Reply;
@@ -206,13 +207,22 @@ final class Backend {
   /// A probe times out in a slow network, and in an agent that is paused.
   private boolean haveProbesSucceeded() {
     long sinceNanos = world.nowNanos() - Connectivity.BOUND.toNanos();
-    Optional<Node> prober =
-        registration.hasOwner() ? Optional.of(agents.get()) : caller.cluster().leader();
     return world.network().isPromptSince(sinceNanos)
-        && prober
-            .flatMap(Node::process)
-            .filter(it -> it.process().hasRunSince(sinceNanos))
-            .isPresent();
+        && checker().filter(it -> it.process().hasRunSince(sinceNanos)).isPresent();
+  }
+
+  /// The process that probes this backend, or times its heartbeats.
+  private Optional<AgentProcess> checker() {
+    return (registration.hasOwner() ? Optional.of(agents.get()) : caller.cluster().leader())
+        .flatMap(Node::process);
+  }
+
+  /// The bound starts again after missed time. `ExpiryTest` checks which faults may cause that, and
+  /// for how long.
+  private boolean mayBeExtended() {
+    return checker()
+        .filter(it -> it.resources().expiry().lastMissed(Connectivity.BOUND).isPositive())
+        .isPresent();
   }
 
   private boolean isKnownDead() {
@@ -220,7 +230,7 @@ final class Backend {
       case PROBE, SERVER_PROBE -> true;
       case HEARTBEATS -> {
         unanswered.removeIf(this::isHarmless);
-        yield unanswered.isEmpty();
+        yield unanswered.isEmpty() && !mayBeExtended();
       }
       case PRESENCE -> {
         // Only the process that held the request knows of its loss.
