@@ -35,6 +35,24 @@ export async function accessibilityProblems(page, name) {
 }
 
 export function shellTests() {
+  browserTest("spreads and limits the retries of refused reads", async (page) => {
+    await visit(page, "services");
+    const headers = { "X-Consul-Error-Kind": "overloaded", "Retry-After": "2" };
+    const times = [];
+    await page.route("**/v1/busy*", (route) => {
+      times.push(Date.now());
+      return route.fulfill({ status: 503, headers, body: "busy" });
+    });
+    await page.evaluate(async () => {
+      const { Live } = await import(document.querySelector('link[href$="core/live.js"]').href);
+      window.busy = Array.from({ length: 50 }, () => new Live({ path: "busy" }));
+    });
+    await until("five retries", () => times.length >= 55);
+    await page.evaluate(() => window.busy.forEach((live) => live.stop()));
+    await page.unroute("**/v1/busy*");
+    assert.ok(times[54] - times[0] >= 2000 + 4 * 500 - 100, "after Retry-After, and two per second");
+  });
+
   browserTest("names the release and the commit of the agent", async (page) => {
     const { Config } = await agent.json("agent/self");
     assert.match(Config.Release, /^\d+\.\d+\.\d+/);

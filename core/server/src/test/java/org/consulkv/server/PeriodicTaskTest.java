@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,23 @@ class PeriodicTaskTest {
     time.advance(Duration.ofSeconds(2));
 
     assertThat(time.failedTasks()).containsExactly("test", "test", "test");
+  }
+
+  @Test
+  void waitsLongerThanItsBackoffIfAFailureAsksForThat() {
+    final class Busy extends RuntimeException implements RetryAfter {
+      @Override
+      public Duration retryAfter() {
+        return Duration.ofSeconds(5);
+      }
+    }
+    task.start();
+    rounds.getLast().completeExceptionally(new Busy());
+
+    time.advance(Duration.ofSeconds(5));
+    assertThat(rounds).hasSize(1);
+    time.advance(SECOND);
+    assertThat(rounds).hasSize(2);
   }
 
   @Test

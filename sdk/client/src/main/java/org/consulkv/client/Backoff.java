@@ -1,6 +1,8 @@
 package org.consulkv.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The pauses between the attempts of a retry loop, and which of its failures to report.
@@ -8,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// Threading: confined to the thread of the loop.
 final class Backoff {
   private static final long MIN_MILLIS = 100;
-  private static final long MAX_RETRY_AFTER_MILLIS = 60_000;
+  private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(1);
 
   private final long maxMillis;
   private long millis = MIN_MILLIS;
@@ -31,10 +33,18 @@ final class Backoff {
 
   /// Returns a random pause, whose range doubles with each call. It honours `Retry-After`.
   Duration next(Throwable failure) {
-    long askedMillis = failure instanceof ConsulException call ? call.retryAfter().toMillis() : 0;
-    long randomMillis = ThreadLocalRandom.current().nextLong(millis / 2, millis);
+    Duration pause = jittered(Duration.ofMillis(millis), failure);
     millis = Math.min(maxMillis, millis * 2);
-    return Duration.ofMillis(Math.max(randomMillis, Math.min(askedMillis, MAX_RETRY_AFTER_MILLIS)));
+    return Collections.min(List.of(pause, MAX_RETRY_AFTER));
+  }
+
+  /// Returns from 50 to 100 % of a pause, or from 100 to 150 % of the failure's `Retry-After` if
+  /// that is longer. Clients that have failed together then do not retry together.
+  static Duration jittered(Duration pause, Throwable failure) {
+    long askedMillis = failure instanceof ConsulException call ? call.retryAfter().toMillis() : 0;
+    double random = ThreadLocalRandom.current().nextDouble(0.5);
+    return Duration.ofMillis(
+        (long) Math.max(pause.toMillis() * (0.5 + random), askedMillis * (1 + random)));
   }
 
   void reset() {

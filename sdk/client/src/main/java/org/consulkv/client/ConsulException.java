@@ -45,7 +45,8 @@ public final class ConsulException extends RuntimeException {
     /// The agent refused the request with another status below 500. After status 429, nothing was
     /// changed, and the client has repeated the request for as long as its timeout allowed.
     REFUSED,
-    /// Status 500 or above, for example without a leader. See [ConsulException#mayHaveApplied].
+    /// Status 500 or above, for example without a leader or under overload. See
+    /// [ConsulException#mayHaveApplied].
     SERVER_ERROR,
     /// The agent lacks this extension of consul-kv. Nothing was changed.
     UNSUPPORTED,
@@ -67,6 +68,7 @@ public final class ConsulException extends RuntimeException {
   private final Kind kind;
   private final int status;
   private final Duration retryAfter;
+  private final boolean isOverload;
 
   /// The headers `X-Consul-Error-Kind` and `X-Consul-Error-Effect`; empty if they were missing.
   private final String errorKind;
@@ -84,6 +86,7 @@ public final class ConsulException extends RuntimeException {
     this.errorKind = "";
     this.effect = "";
     this.likelyKind = "";
+    this.isOverload = false;
   }
 
   private ConsulException(String message, ConsulException cause) {
@@ -94,6 +97,7 @@ public final class ConsulException extends RuntimeException {
     this.errorKind = cause.errorKind;
     this.effect = cause.mayHaveApplied() ? "unknown" : cause.effect;
     this.likelyKind = cause.likelyKind;
+    this.isOverload = cause.isOverload;
   }
 
   ConsulException(int status, String call, String body) {
@@ -123,10 +127,11 @@ public final class ConsulException extends RuntimeException {
     this.errorKind = headers.firstValue(KIND_HEADER).orElse("");
     this.effect = headers.firstValue("X-Consul-Error-Effect").orElse("");
     this.likelyKind = likelyKind(status, body, headers);
-    this.retryAfter =
+    this.isOverload =
         status == TOO_MANY_REQUESTS
-            ? parseRetryAfter(headers.firstValue("Retry-After").orElse("1"))
-            : Duration.ZERO;
+            || (errorKind.equals("overloaded") && headers.firstValue("Retry-After").isPresent());
+    this.retryAfter =
+        isOverload ? parseRetryAfter(headers.firstValue("Retry-After").orElse("1")) : Duration.ZERO;
     this.kind =
         status == 401 || status == 403
             ? Kind.DENIED
@@ -168,9 +173,15 @@ public final class ConsulException extends RuntimeException {
     return new ConsulException(reaction + ": " + getMessage(), this);
   }
 
-  /// Whether a limit has refused the request before it had an effect.
+  /// Whether a limit or the load of the servers is the cause, so that the agent itself works. One
+  /// that is stopping also reports `overloaded`, but without `Retry-After`.
+  boolean isOverload() {
+    return isOverload;
+  }
+
+  /// Whether an [overload][#isOverload] has refused the request before it had an effect.
   boolean isThrottled() {
-    return status == TOO_MANY_REQUESTS && !effect.equals("unknown");
+    return isOverload && !effect.equals("unknown");
   }
 
   /// Whether the agent has declared that the request has changed nothing.

@@ -2,29 +2,85 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.client.ConsulException.Kind;
 
 /// Selects the agent for a call: the same one until it fails, and then the next in the list.
 ///
+/// A call is repeated in two cases:
+///
+/// - An agent has refused it because of load. The call waits for `Retry-After` and a random time,
+///   and asks the same agent again, because all agents use the same servers.
+/// - An agent has failed, and the call has had no effect or is a read. It goes to the next agent.
+///
+/// Both take a retry from the client's [RetryBudget], and wait while that is empty. Three retries
+/// are free: those of [vital][#vital] calls, one after an agent that could not be reached, and one
+/// to an agent whose last call has not failed. So any number of calls can leave a dead agent.
+///
 /// Threading: thread-safe; of several calls that see one failure, only the first moves on.
 final class Failover {
-  private static final long MAX_JITTER_MILLIS = 200;
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+
+  /// The least time in which a further request is worth sending.
+  private static final Duration MIN_ATTEMPT = Duration.ofMillis(200);
 
   private final List<String> addresses;
   private final CountDownLatch closed;
-  private final AtomicInteger current = new AtomicInteger();
+  private final RetryBudget budget;
+  private final boolean isVital;
+  private final AtomicInteger current;
+
+  /// The addresses of the agents whose last call has failed.
+  private final Set<String> failing;
 
   /// @param closed ends a pause when the client is closed
-  Failover(List<String> addresses, CountDownLatch closed) {
-    this.closed = closed;
+  Failover(List<String> addresses, CountDownLatch closed, RetryBudget budget) {
     this.addresses = List.copyOf(addresses);
+    this.closed = closed;
+    this.budget = budget;
+    isVital = false;
+    current = new AtomicInteger();
+    failing = ConcurrentHashMap.newKeySet();
+  }
+
+  private Failover(Failover base, List<String> addresses, AtomicInteger current, boolean isVital) {
+    this.addresses = List.copyOf(addresses);
+    this.current = current;
+    this.isVital = isVital;
+    closed = base.closed;
+    budget = base.budget;
+    failing = base.failing;
+  }
+
+  /// Returns a variant that makes its own choice among these agents.
+  Failover among(List<String> others) {
+    return new Failover(this, others, new AtomicInteger(), isVital);
+  }
+
+  /// Returns a variant for calls that keep something alive or give it up. They need no budget.
+  Failover vital() {
+    return new Failover(this, addresses, current, true);
+  }
+
+  /// Takes a retry from the budget, unless calls are vital. Returns false if there is none.
+  boolean tryTakeRetry() {
+    return isVital || budget.tryTake();
+  }
+
+  /// Returns a retry of [#tryTakeRetry] that has succeeded.
+  void refundRetry() {
+    if (!isVital) {
+      budget.refund();
+    }
   }
 
   List<String> addresses() {
@@ -41,20 +97,36 @@ final class Failover {
         agent -> isAddress.test(addresses.get(agent)) ? (agent + 1) % addresses.size() : agent);
   }
 
-  /// Runs an action with each agent in turn, until it succeeds or must not be repeated. After
-  /// status 429 it waits and asks the same agent again: that request had no effect, even if it is a
-  /// write.
-  <T> T call(Duration limit, Function<Attempt, T> action) {
+  /// Runs an action with each agent in turn, until it succeeds or must not be repeated.
+  ///
+  /// @param refusalLimit for how long to wait out refusals, from the first one
+  <T> T call(Duration limit, Duration refusalLimit, Function<Attempt, T> action) {
     long startNanos = System.nanoTime();
     int first = current.get();
     List<ConsulException> failures = new ArrayList<>();
+    Duration refusalEnd = null; // counted from the start
+    Permit permit = Permit.FREE;
+    budget.countCall();
     for (int tries = 0; ; tries++) {
       Attempt attempt = new Attempt(first, failures.size(), tries == 0, limit, startNanos);
       try {
-        return action.apply(attempt);
+        T result = action.apply(attempt);
+        failing.remove(attempt.address());
+        if (permit == Permit.PAID) {
+          refundRetry();
+        }
+        return result;
       } catch (ConsulException e) {
-        if (e.isThrottled() && awaitRetry(e, attempt.remaining())) {
-          continue;
+        if (e.isThrottled()) {
+          if (refusalEnd == null) {
+            refusalEnd = refusalLimit.plusNanos(System.nanoTime() - startNanos);
+          }
+          Duration end = Collections.min(List.of(limit, refusalEnd));
+          Duration pause = Backoff.jittered(MIN_PAUSE, e);
+          permit = awaitPermit(() -> false, pause, e, Transport.rest(end, startNanos));
+          if (permit != Permit.NONE) {
+            continue;
+          }
         }
         attempt.failed(e);
         if (!isFaultOfAgent(e)
@@ -63,32 +135,62 @@ final class Failover {
           throw e;
         }
         failures.add(e);
-        if (attempt.isLast() || attempt.remaining().isNegative()) {
+        permit = permitForNextAgent(attempt, e);
+        if (permit == Permit.NONE) {
           throw summarize(failures);
         }
       }
     }
   }
 
-  /// Returns false at once if the time does not suffice for the pause and another request.
-  private boolean awaitRetry(ConsulException refusal, Duration remaining) {
-    long pauseMillis =
-        Math.max(0, refusal.retryAfter().toMillis())
-            + ThreadLocalRandom.current().nextLong(MAX_JITTER_MILLIS / 4, MAX_JITTER_MILLIS);
-    if (remaining.minusMillis(pauseMillis + MAX_JITTER_MILLIS).isNegative()) {
-      return false;
+  /// Whether a call may be repeated, and whether the budget has paid for that.
+  private enum Permit {
+    NONE,
+    FREE,
+    PAID
+  }
+
+  private Permit permitForNextAgent(Attempt failed, ConsulException error) {
+    if (failed.isLast() || failed.remaining().isNegative()) {
+      return Permit.NONE;
     }
+    String next = addresses.get((failed.agent + 1) % addresses.size());
+    return awaitPermit(
+        () -> error.kind() == Kind.UNREACHABLE || !failing.contains(next),
+        Duration.ZERO,
+        error,
+        failed.remaining());
+  }
+
+  /// Pauses, and then again while the budget is empty. Returns `NONE` as soon as the time does not
+  /// suffice for a pause and another request.
+  private Permit awaitPermit(
+      BooleanSupplier isFree, Duration firstPause, ConsulException error, Duration limit) {
+    long startNanos = System.nanoTime();
+    for (Duration pause = firstPause; ; pause = Backoff.jittered(MIN_PAUSE, error)) {
+      if (!pause.isZero() && !paused(pause, Transport.rest(limit, startNanos))) {
+        return Permit.NONE;
+      } else if (isFree.getAsBoolean()) {
+        return Permit.FREE;
+      } else if (tryTakeRetry()) {
+        return Permit.PAID;
+      }
+    }
+  }
+
+  private boolean paused(Duration pause, Duration remaining) {
     try {
-      return !closed.await(pauseMillis, TimeUnit.MILLISECONDS);
+      return pause.plus(MIN_ATTEMPT).compareTo(remaining) <= 0
+          && !closed.await(pause.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      throw ConsulException.interrupted("the pause after status 429", e);
+      throw ConsulException.interrupted("the pause before a retry", e);
     }
   }
 
   private static boolean isFaultOfAgent(ConsulException error) {
     return switch (error.kind()) {
       case UNREACHABLE, TIMEOUT, CONNECTION_LOST, UNSUPPORTED -> true;
-      case SERVER_ERROR -> !error.isRefusedEverywhere();
+      case SERVER_ERROR -> !error.isRefusedEverywhere() && !error.isOverload();
       case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE, NO_INSTANCE -> false;
     };
   }
@@ -154,6 +256,7 @@ final class Failover {
     /// Directs later calls to the next agent if this one has caused the error.
     void failed(ConsulException error) {
       if (isFaultOfAgent(error)) {
+        failing.add(address());
         current.compareAndSet(agent, (agent + 1) % addresses.size());
       }
     }

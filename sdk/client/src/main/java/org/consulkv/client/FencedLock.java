@@ -1,8 +1,6 @@
 package org.consulkv.client;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -105,7 +103,7 @@ public final class FencedLock implements AutoCloseable {
           index = session.monitor(index.getAsLong());
         } catch (ConsulException e) {
           task.failed(e);
-          task.pause(session.limit(Collections.max(List.of(RETRY_DELAY, e.retryAfter()))));
+          task.pause(session.limit(Backoff.jittered(RETRY_DELAY, e)));
         }
       }
       lost = index.isEmpty();

@@ -23,7 +23,7 @@ final class KeyLockSession extends LockSession {
 
   @Override
   Attempt attempt() {
-    put("&details&acquire=");
+    put(transport, "&details&acquire=");
     Transport.Response response = transport.get(target + "?consistent&details");
     long fence = holds(response) ? response.list(KeyLockSession::fence).get(0) : 0;
     return new Attempt(fence, response.index(), holder(response).isEmpty());
@@ -36,11 +36,11 @@ final class KeyLockSession extends LockSession {
 
   @Override
   void release() {
-    put("&release=");
+    put(transport.vital(), "&release=");
   }
 
-  private void put(String action) {
-    transport.put(target + FLAGS + action + id(), settings.value().getBytes(UTF_8)).requireOk();
+  private void put(Transport agents, String action) {
+    agents.put(target + FLAGS + action + id(), settings.value().getBytes(UTF_8)).requireOk();
   }
 
   private static Optional<String> holder(Transport.Response response) {

@@ -162,7 +162,12 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public boolean renew(String key) {
     String target = path(key).replaceFirst("/kv/", "/kv-renew/");
-    return transport.requiring("expiring keys").put(target, Transport.NO_BODY).json().isTrue();
+    return transport
+        .requiring("expiring keys")
+        .vital()
+        .put(target, Transport.NO_BODY)
+        .json()
+        .isTrue();
   }
 
   /// Writes a key unless it has changed.
@@ -264,7 +269,9 @@ public final class Kv {
   public boolean heartbeat(String key, KvHealth.Status status, String output) {
     String query = "?status=" + status.text() + "&note=" + Transport.encode(output);
     Transport.Response response =
-        withHealth().put(healthTarget("kv-heartbeat", path(key)) + query, Transport.NO_BODY);
+        withHealth()
+            .vital()
+            .put(healthTarget("kv-heartbeat", path(key)) + query, Transport.NO_BODY);
     if (response.status() == 404) {
       return false;
     }

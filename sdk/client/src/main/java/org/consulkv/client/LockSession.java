@@ -118,9 +118,19 @@ abstract class LockSession {
     if (remaining().isNegative() || !renew(limit(renewalInterval()))) {
       return OptionalLong.empty();
     }
-    Transport.Response response =
-        transport.await(target, index, renewalInterval(), limit(renewalInterval().multipliedBy(2)));
-    return holds(response) ? OptionalLong.of(response.index()) : OptionalLong.empty();
+    Duration waitLimit = limit(renewalInterval().multipliedBy(2));
+    try {
+      Transport.Response response =
+          transport.vital().await(target, index, renewalInterval(), waitLimit, Duration.ZERO);
+      return holds(response) ? OptionalLong.of(response.index()) : OptionalLong.empty();
+    } catch (ConsulException e) {
+      if (!e.isOverload()) {
+        throw e;
+      }
+      // The session is alive, and waiting for the servers must not delay its next renewal.
+      transport.pause(renewalInterval().minusNanos(System.nanoTime() - renewedNanos));
+      return OptionalLong.of(index);
+    }
   }
 
   /// Returns the time, or the rest of the TTL if that is shorter.
@@ -158,7 +168,7 @@ abstract class LockSession {
     Backoff backoff = new Backoff(RETRIES);
     while (true) {
       try {
-        transport.retryDuring(backoff.isFailing() ? Duration.ZERO : RETRIES, this::endOnce);
+        transport.vital().retryDuring(backoff.isFailing() ? Duration.ZERO : RETRIES, this::endOnce);
         return;
       } catch (ConsulException e) {
         if (!e.isTransient() || Transport.rest(limit, startNanos).isNegative()) {
@@ -188,13 +198,15 @@ abstract class LockSession {
   }
 
   private void destroy() {
-    transport.put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
+    transport.vital().put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
   }
 
   private boolean renew(Duration timeout) {
     long sent = System.nanoTime();
     Transport.Response response =
-        transport.sendRepeatable("PUT", "/v1/session/renew/" + id, Transport.NO_BODY, timeout);
+        transport
+            .vital()
+            .sendRepeatable("PUT", "/v1/session/renew/" + id, Transport.NO_BODY, timeout);
     if (response.status() == 404) {
       return false;
     }

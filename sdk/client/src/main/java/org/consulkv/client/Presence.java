@@ -89,6 +89,11 @@ final class Presence {
     }
     Request ended = requests.remove(requests.size() - 1);
     if (!unsupported && System.nanoTime() - ended.openedNanos < SETTLE_NANOS) {
+      HttpResponse<Void> answer = ended.response.exceptionally(error -> null).join();
+      if (answer != null && answer.headers().firstValue("Retry-After").isPresent()) {
+        throw new ConsulException(
+            answer.statusCode(), "the presence request", "refused", answer.headers());
+      }
       String reason =
           ended
               .response

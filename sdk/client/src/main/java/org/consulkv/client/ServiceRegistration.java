@@ -99,7 +99,7 @@ final class ServiceRegistration implements Registration {
       Options options,
       boolean requiresAgentless) {
     this.agents =
-        transport.independent().withHeaders(Map.of(REGISTRANT, Long.toString(registrant)));
+        transport.independent().vital().withHeaders(Map.of(REGISTRANT, Long.toString(registrant)));
     this.requiresAgentless = requiresAgentless;
     this.background = background;
     this.instance = instance;

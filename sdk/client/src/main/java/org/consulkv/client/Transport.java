@@ -44,7 +44,7 @@ final class Transport implements AutoCloseable {
       Pattern.compile("/v1/(agent|operator/autopilot)/health.*");
 
   private static final long RECENT_CONTACT_MILLIS = 1000;
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(70);
 
   private final Failover failover;
 
@@ -86,7 +86,8 @@ final class Transport implements AutoCloseable {
                 .map(address -> address.toString().replaceFirst("/$", ""))
                 .distinct()
                 .toList(),
-            closed);
+            closed,
+            new RetryBudget(System::nanoTime));
     this.extension = "";
     this.credentials = credentials;
     this.scope = scope;
@@ -245,6 +246,11 @@ final class Transport implements AutoCloseable {
     return new Transport(this, failover, feature, timeout);
   }
 
+  /// Returns a variant for renewals, heartbeats and releases, whose retries need no budget.
+  Transport vital() {
+    return new Transport(this, failover.vital(), extension, timeout);
+  }
+
   /// Returns a variant whose requests have these headers.
   Transport withHeaders(Map<String, String> others) {
     return new Transport(this, failover, extension, timeout, others);
@@ -267,13 +273,14 @@ final class Transport implements AutoCloseable {
   }
 
   private Transport with(List<String> addresses, Duration limit) {
-    return new Transport(this, new Failover(addresses, closed), extension, limit);
+    return new Transport(this, failover.among(addresses), extension, limit);
   }
 
   /// Runs requests that must reach the same agent, and starts again with the next agent if it
   /// fails.
   void onOneAgent(Duration limit, Consumer<Transport> requests) {
     failover.call(
+        limit,
         limit,
         attempt -> {
           requests.accept(at(attempt.address(), attempt.share()));
@@ -305,17 +312,24 @@ final class Transport implements AutoCloseable {
 
   /// Repeats an action that is safe to repeat while its agent fails. Behind a load balancer, the
   /// next connection may reach another agent. No attempt starts later than the limit after the
-  /// first one.
+  /// first one, or without a budget.
   <T> T retryDuring(Duration limit, Supplier<T> action) {
     long startNanos = System.nanoTime();
-    while (true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       try {
-        return action.get();
+        T result = action.get();
+        if (isRetry) {
+          failover.refundRetry();
+        }
+        return result;
       } catch (ConsulException e) {
-        if (!e.isTransient() || e.isThrottled() || rest(limit, startNanos).isNegative()) {
+        if (!e.isTransient()
+            || e.isOverload()
+            || rest(limit, startNanos).isNegative()
+            || !failover.tryTakeRetry()) {
           throw e;
         }
-        pause(RETRY_PAUSE);
+        pause(Backoff.jittered(RETRY_PAUSE, e));
       }
     }
   }
@@ -332,8 +346,13 @@ final class Transport implements AutoCloseable {
   }
 
   <T> T call(Duration limit, Function<Failover.Attempt, T> action) {
+    return call(limit, limit, action);
+  }
+
+  private <T> T call(Duration limit, Duration refusalLimit, Function<Failover.Attempt, T> action) {
     return failover.call(
         limit,
+        refusalLimit,
         attempt -> {
           if (!extension.isEmpty()) {
             requireExtension(attempt);
@@ -365,13 +384,15 @@ final class Transport implements AutoCloseable {
 
   /// Sends a blocking query. If its agent fails, the next one answers without waiting.
   Response await(String target, long index, Duration wait) {
-    return await(target, index, wait, withJitter(wait).plus(timeout));
+    return await(target, index, wait, withJitter(wait).plus(timeout), timeout);
   }
 
-  Response await(String target, long index, Duration wait, Duration limit) {
+  /// @param refusalLimit for how long to wait out refusals
+  Response await(String target, long index, Duration wait, Duration limit, Duration refusalLimit) {
     String blocking = withQuery(target, "index=" + Math.max(1, index) + "&wait=" + format(wait));
     return call(
         limit,
+        refusalLimit,
         attempt ->
             attempt.isFirst()
                 ? sendTo(

@@ -72,6 +72,30 @@ class FailoverTest {
   }
 
   @Test
+  void aWriteWaitsOutAnOverloadAtItsAgentButLeavesOneThatIsStopping() {
+    first.overloaded().error(503, "overloaded", "none");
+    second.answer(200, "true");
+    client.kv().put("a", "1");
+    assertThat(first.requests).hasSize(2);
+    assertThat(second.requests).hasSize(1);
+  }
+
+  @Test
+  void aHolderWhoseWaitsAreRefusedRenewsItsSessionAndKeepsTheLock() throws InterruptedException {
+    first.answer(200, "{'ID':'s'}").answer(200, "true").answer(200, KEY);
+    first.answer(200, "[]").overloaded().answer(200, "[]").overloaded();
+    FencedLock lock = client.locks().acquire("a");
+    Await.until(() -> first.requests.size() >= 7);
+    assertThat(List.copyOf(first.requests).subList(3, 7))
+        .map(request -> request.contains("/session/renew/"))
+        .containsExactly(true, false, true, false);
+    assertThat(second.requests).isEmpty();
+    assertThat(lock.isHeld()).isTrue();
+    first.otherwise = 404;
+    lock.close();
+  }
+
+  @Test
   void aWriteWithoutEffectGoesToTheNextAgent() {
     first.error(500, "no-server", "none");
     second.answer(200, "true");
@@ -380,6 +404,18 @@ class FailoverTest {
           exchange.getResponseHeaders().add("X-Consul-Index", "7");
           exchange.sendResponseHeaders(status, 0);
           exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
+        }
+      });
+      return this;
+    }
+
+    ScriptedAgent overloaded() {
+      responses.add(exchange -> {
+        try (exchange) {
+          exchange.getResponseHeaders().add("X-Consul-Error-Kind", "overloaded");
+          exchange.getResponseHeaders().add("X-Consul-Error-Effect", "none");
+          exchange.getResponseHeaders().add("Retry-After", "1");
+          exchange.sendResponseHeaders(503, -1);
         }
       });
       return this;

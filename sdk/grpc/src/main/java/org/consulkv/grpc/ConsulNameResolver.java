@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consulkv.client.ServiceInstance;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// watch.
 final class ConsulNameResolver extends NameResolver {
   /// The backoff of gRPC grows to two minutes, in which all calls would fail.
-  private static final long RETRY_SECONDS = 1;
+  private static final long RETRY_MILLIS = 1000;
 
   private final Supplier<Services> services;
   private final String service;
@@ -102,8 +103,8 @@ final class ConsulNameResolver extends NameResolver {
         listener.onError(Status.UNAVAILABLE.withDescription(problem).withCause(e));
         context.schedule(
             () -> inContext(() -> start(listener)),
-            RETRY_SECONDS,
-            TimeUnit.SECONDS,
+            ThreadLocalRandom.current().nextLong(RETRY_MILLIS, 3 * RETRY_MILLIS / 2),
+            TimeUnit.MILLISECONDS,
             args.getScheduledExecutorService());
       });
     }

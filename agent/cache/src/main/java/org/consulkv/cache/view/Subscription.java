@@ -12,6 +12,7 @@ import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Reply;
@@ -75,6 +76,10 @@ final class Subscription<E> {
 
   private static final int MAX_UNREAD_POLLS = 32;
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(30);
+
+  /// Blocking queries wait through refusals because of load for this long, and are then forwarded.
+  private static final Duration MAX_OVERLOAD = Duration.ofMinutes(1);
+
   private static final int BASE_BYTES = 1024;
 
   private final long number;
@@ -110,6 +115,10 @@ final class Subscription<E> {
   private volatile boolean wasRefused;
   private volatile long refusedUntilNanos;
   private volatile long followedUntilNanos;
+
+  /// When load has refused the first and the last call of a series; null after any success.
+  private volatile @Nullable Overload overload;
+
   private volatile Rest rest = Rest.IDLE;
   private volatile boolean closed;
   private final AtomicLong rewinds = new AtomicLong();
@@ -141,6 +150,8 @@ final class Subscription<E> {
     IDLE,
     RATE
   }
+
+  private record Overload(long firstNanos, long lastNanos) {}
 
   /// @param isPoll whether the loop makes it
   private record Call(boolean linearizable, boolean isPoll, Duration maxWait) {}
@@ -277,6 +288,12 @@ final class Subscription<E> {
     return now() - refusedUntilNanos < 0;
   }
 
+  /// Whether load has just refused a call, so that a reader's call would only double its request.
+  boolean isOverloaded() {
+    Overload last = overload;
+    return last != null && now() - last.lastNanos < RetryAfter.UNDER_LOAD.toNanos();
+  }
+
   /// Whether the running call for stale readers has already taken longer than a reader's timeout.
   boolean hangs(Duration timeout) {
     return !mayFailOver() && stale.exceeds(timeout);
@@ -381,7 +398,10 @@ final class Subscription<E> {
   private synchronized Duration pauseAfter(@Nullable Throwable failure) {
     Throwable cause = failure == null ? null : AsyncErrors.cause(failure);
     if (cause instanceof NoViewException refusal && !refusal.isOutage()) {
-      return REFUSAL_PAUSE;
+      if (isOverloaded() && !isRefused()) {
+        throw new ApiException(ErrorKind.OVERLOADED, "failed to update a view", cause);
+      }
+      return REFUSAL_PAUSE.plus(context.backoff(1));
     }
     if (cause != null && !(cause instanceof CancellationException)) {
       throw new ApiException(ErrorKind.NO_LEADER, "failed to update a view", cause);
@@ -414,7 +434,13 @@ final class Subscription<E> {
       sent.cancel(false);
     }
     boolean isShort = view == null || view.rows().size() <= ViewEncoding.SHORT_ROWS;
-    return sent.whenComplete((_, _) -> dropEndedPoll())
+    return sent.whenComplete(
+            (_, failure) -> {
+              dropEndedPoll();
+              if (failure == null) {
+                overload = null;
+              }
+            })
         .thenCompose(reply ->
             CompletableFuture.supplyAsync(
                 () -> receive(call, base, writes, reply),
@@ -584,13 +610,26 @@ final class Subscription<E> {
     }
     boolean isOutage =
         cause instanceof NoViewException missing ? missing.isOutage() : RpcErrors.isOutage(cause);
-    if (!isOutage) {
+    boolean isTemporary = isOutage || (RetryAfter.isLoad(cause) && recordOverload());
+    if (!isTemporary) {
       refuse(call, cause);
     }
     if (call.isPoll) {
-      (isOutage ? lose() : interrupt()).signal();
+      (isTemporary ? lose() : interrupt()).signal();
     }
     return isOutage ? NoViewException.outage(reason) : NoViewException.refused(reason);
+  }
+
+  /// Returns false if load has refused all calls for too long. Until then the view is kept, because
+  /// forwarding would turn one poll into a request for each reader.
+  private synchronized boolean recordOverload() {
+    Overload before = overload;
+    long firstNanos =
+        before == null || now() - before.lastNanos > MAX_OVERLOAD.toNanos()
+            ? now()
+            : before.firstNanos;
+    overload = new Overload(firstNanos, now());
+    return now() - firstNanos < MAX_OVERLOAD.toNanos();
   }
 
   /// Records that a server refused the view, so that requests are forwarded for a while. The first

@@ -340,7 +340,7 @@ public final class Views implements AutoCloseable {
         return CompletableFuture.failedFuture(NoViewException.outage("no server is reachable"));
       }
     }
-    if (subscription.isRefused()) {
+    if (subscription.isRefused() || subscription.isOverloaded()) {
       return CompletableFuture.failedFuture(NoViewException.refused("a server has refused it"));
     }
     CompletableFuture<ViewAnswer<View<E>>> updated =

@@ -45,6 +45,8 @@ import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.RpcRateLimiter;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.query.RemoteDatacenters;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -102,6 +104,11 @@ public final class FakeServers implements RpcClient, ServerDirectory {
 
   /// Runs whenever a server reads its clock, and so between the steps of a call.
   Runnable withinCall = () -> {};
+
+  /// Whether the servers refuse all calls because of load.
+  boolean isOverloaded;
+
+  private boolean isAnswering;
 
   private final Store committed = new Store();
   private final List<Bytes> log = new ArrayList<>();
@@ -164,6 +171,10 @@ public final class FakeServers implements RpcClient, ServerDirectory {
     @Override
     public long nanos() {
       withinCall.run();
+      if (isOverloaded && isAnswering) {
+        isAnswering = false;
+        throw new ApiException(ErrorKind.OVERLOADED, "overloaded");
+      }
       return time.nanos();
     }
   }
@@ -315,8 +326,10 @@ public final class FakeServers implements RpcClient, ServerDirectory {
       if (!open.contains(call)) {
         return;
       }
+      isAnswering = true;
       CompletableFuture<Bytes> answer =
           AsyncErrors.attempt(() -> methods.handler(method).orElseThrow().answer(request));
+      isAnswering = false;
       AsyncErrors.whenDone(call, (_, _) -> onTestThread(() -> answer.cancel(false)));
       AsyncErrors.whenDone(
           answer,

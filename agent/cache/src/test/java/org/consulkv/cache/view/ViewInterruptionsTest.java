@@ -128,6 +128,37 @@ class ViewInterruptionsTest {
   }
 
   @Test
+  void keepsAStaleBlockingQueryThroughAnOverloadWithFewCalls() {
+    createTokenAndKeys();
+    RecordedRead<?> waiting = watch(Level.STALE, ask(KEYS, Level.STALE).join().value().index());
+    servers.isOverloaded = true;
+    servers.members.forEach(member -> member.dropConnection(Duration.ZERO));
+    long before = servers.calls;
+
+    pass(30);
+
+    assertThat(servers.calls - before).isBetween(3L, 15L);
+    assertThat(waiting.hasEnded()).isFalse();
+    servers.isOverloaded = false;
+    servers.commit(Writes.put("app/a", "2"));
+    pass(15);
+    assertThat(waiting.hasEnded()).isTrue();
+    assertThat(waiting.isForwarded).isFalse();
+  }
+
+  @Test
+  void forwardsAStaleBlockingQueryIfAnOverloadDoesNotEnd() {
+    createTokenAndKeys();
+    RecordedRead<?> waiting = watch(Level.STALE, ask(KEYS, Level.STALE).join().value().index());
+    servers.isOverloaded = true;
+    servers.members.forEach(member -> member.dropConnection(Duration.ZERO));
+
+    pass(90);
+
+    assertThat(waiting.isForwarded).isTrue();
+  }
+
+  @Test
   void limitsTheRateOfFetchesOnlyWhileAllWaitingReadersAcceptTheCache() {
     servers.fetches = new CacheConfig(0.001, 1);
     views = agent();

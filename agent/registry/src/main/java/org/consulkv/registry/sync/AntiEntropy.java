@@ -13,6 +13,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.registry.local.LocalChangeNotifier.Subscription;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.SyncPlan.SyncStep;
@@ -50,10 +51,15 @@ import org.slf4j.LoggerFactory;
 /// So once local changes stop and the servers accept the writes, the next full round makes both
 /// sides equal, whatever happened before.
 ///
-/// Two errors do not fail a round, so that one token or one row cannot delay the others. The writes
-/// of a rate-limited token stay marked, and are skipped until its pause ends. A write that the
-/// servers refuse goes to [Fallbacks], and what remains of it is retried by a timer of its own. The
-/// first retry is a full round, because the cause may be an entry that the catalog has lost.
+/// Two errors do not fail a round, so that one token or one row cannot delay the others. A write
+/// that meets a rate limit or an overload stays marked, and its [lane][SyncRound.Lane] pauses. A
+/// write that the servers refuse goes to [Fallbacks], and what remains of it is retried by a timer
+/// of its own. The first retry is a full round, because the cause may be an entry that the catalog
+/// has lost.
+///
+/// If load refuses the read of a full round, that is repeated after a pause. Until it succeeds,
+/// only the results of checks and removals are written, so bad news reaches overloaded servers.
+/// Services wait, because the catalog may have tags for them.
 ///
 /// Threading: thread-safe; its own lock guards the schedule. Rounds run on the executor and on the
 /// threads that complete the catalog's answers.
@@ -93,9 +99,12 @@ public final class AntiEntropy implements AutoCloseable {
   /// Whether an item was refused for the first time since the last of these retries.
   private boolean hasNewRefusal;
 
-  /// The tokens that have exceeded a rate limit. Rounds leave out their changes until the pause has
-  /// ended.
-  private final Set<String> pausedTokens = new HashSet<>();
+  /// The lanes that were refused because of load. Rounds leave out their changes until the pause
+  /// has ended.
+  private final Set<SyncRound.Lane> pausedLanes = new HashSet<>();
+
+  /// Whether load has refused the last read of the catalog.
+  private boolean awaitsRead;
 
   private boolean pauseEnded;
 
@@ -232,10 +241,38 @@ public final class AntiEntropy implements AutoCloseable {
     }
     AsyncErrors.whenDone(
         AsyncErrors.attempt(catalog::view)
-            .thenApply(state::compare)
-            .thenCompose(takenOver ->
-                syncChanges(true).thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync())),
+            .thenCompose(this::syncDifferences)
+            .exceptionallyCompose(failure ->
+                RetryAfter.isLoad(failure)
+                    ? syncUrgent(failure)
+                    : CompletableFuture.failedFuture(failure)),
         (next, failure) -> roundEnded(Optional.ofNullable(next), failure));
+  }
+
+  /// Returns the time until the next full round.
+  private CompletableFuture<Duration> syncDifferences(CatalogView found) {
+    boolean takenOver = state.compare(found);
+    synchronized (this) {
+      awaitsRead = false;
+    }
+    return syncChanges(true).thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync());
+  }
+
+  /// Like [#syncDifferences], after load has refused the read.
+  private CompletableFuture<Duration> syncUrgent(Throwable refusal) {
+    synchronized (this) {
+      if (!awaitsRead) {
+        LOG.atError()
+            .addKeyValue("error", AsyncErrors.cause(refusal).getMessage())
+            .log("failed to sync remote state");
+      }
+      awaitsRead = true;
+    }
+    return syncChanges(false).thenApply(_ -> backoff.pause(Integer.MAX_VALUE));
+  }
+
+  private boolean mayWrite(SyncRound.Lane lane) {
+    return !pausedLanes.contains(lane) && (lane.isUrgent() || !awaitsRead);
   }
 
   private Duration untilNextFullSync() {
@@ -245,7 +282,7 @@ public final class AntiEntropy implements AutoCloseable {
   private CompletableFuture<Void> syncChanges(boolean full) {
     synchronized (this) { // not within a round, whose steps depend on earlier ones
       if (pauseEnded) {
-        pausedTokens.clear();
+        pausedLanes.clear();
         pauseEnded = false;
       }
     }
@@ -259,7 +296,7 @@ public final class AntiEntropy implements AutoCloseable {
   private CompletableFuture<Void> perform(List<SyncStep> steps, RoundListener listener) {
     List<SyncStep> due;
     synchronized (this) {
-      due = steps.stream().filter(step -> !pausedTokens.contains(step.token())).toList();
+      due = steps.stream().filter(step -> mayWrite(SyncRound.Lane.of(step))).toList();
     }
     return SyncRound.perform(state, catalog, due, MAX_CONCURRENT_CHANGES, listener);
   }
@@ -272,8 +309,8 @@ public final class AntiEntropy implements AutoCloseable {
     }
 
     @Override
-    public void limited(String token) {
-      pause(token);
+    public void limited(SyncRound.Lane lane) {
+      pause(lane);
     }
 
     /// Only full rounds repeat a warning.
@@ -315,11 +352,11 @@ public final class AntiEntropy implements AutoCloseable {
     }
   }
 
-  private synchronized void pause(String token) {
-    if (pausedTokens.isEmpty()) {
+  private synchronized void pause(SyncRound.Lane lane) {
+    if (pausedLanes.isEmpty()) {
       var _ = timers.after(backoff.pause(Integer.MAX_VALUE), this::endPause);
     }
-    pausedTokens.add(token);
+    pausedLanes.add(lane);
   }
 
   private void endPause() {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.registry.local.CatalogItem;
 import org.consulkv.registry.local.CatalogItem.OfCheck;
 import org.consulkv.registry.local.CatalogItem.OfNode;
@@ -174,12 +175,13 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
     return written;
   }
 
-  /// A rate limit counts as a refusal here, so the write is retried with the other refused ones.
+  /// A rate limit or an overload counts as a refusal here, so the write is retried with the other
+  /// refused ones.
   private static CompletableFuture<Boolean> accepted(Supplier<CompletableFuture<Void>> write) {
     return AsyncErrors.attempt(write)
         .thenApply(_ -> true)
         .exceptionallyCompose(error ->
-            isRefusal(error) || isKind(error, ErrorKind.TOO_MANY_REQUESTS)
+            isRefusal(error) || RetryAfter.isLoad(error)
                 ? completedFuture(false)
                 : failedFuture(error));
   }

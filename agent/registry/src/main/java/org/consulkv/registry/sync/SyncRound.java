@@ -6,18 +6,20 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.registry.local.CatalogItem;
 import org.consulkv.registry.local.CatalogItem.OfNode;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.SyncPlan.SyncStep;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /// Executes the steps of one round with limited concurrency. A step that the servers refuse goes to
-/// [Fallbacks], and a token that exceeds a rate limit pauses. Other steps continue in both cases.
+/// [Fallbacks], and one because of load pauses its [Lane]. Other steps continue in both cases.
 ///
 /// Threading: guarded by its own lock.
 final class SyncRound {
@@ -31,10 +33,23 @@ final class SyncRound {
   private int inFlight;
   private @Nullable Throwable failure;
 
+  /// The steps that pause together. Servers under load prefer the results of checks and removals,
+  /// so these do not wait behind a refused registration.
+  ///
+  /// @param isUrgent false for the registration of a service, or of only the node
+  record Lane(String token, boolean isUrgent) {
+    static Lane of(SyncStep step) {
+      return new Lane(
+          step.token(),
+          !(step.command() instanceof CatalogCommand.Register register)
+              || (register.service().isEmpty() && !register.checks().isEmpty()));
+    }
+  }
+
   /// Learns of the writes that must be tried later.
   interface Listener {
-    /// Called for a token whose steps were left out because of a rate limit.
-    void limited(String token);
+    /// Called for a lane whose steps were left out because of a rate limit or an overload.
+    void limited(Lane lane);
 
     /// Called for an item that was refused.
     ///
@@ -149,14 +164,14 @@ final class SyncRound {
     if (error != null) {
       warning(step.covers().keySet(), error).log("sync failed");
     }
-    boolean isLimited = error != null && Fallbacks.isKind(error, ErrorKind.TOO_MANY_REQUESTS);
+    boolean isLimited = error != null && RetryAfter.isLoad(error);
     if (isLimited) {
-      listener.limited(step.token());
+      listener.limited(Lane.of(step));
     }
     synchronized (this) {
       inFlight--;
       if (isLimited) {
-        waiting.removeIf(other -> other.token().equals(step.token()));
+        waiting.removeIf(other -> Lane.of(other).equals(Lane.of(step)));
       } else if (error != null) {
         failure = failure == null ? error : failure;
         waiting.clear(); // the others would fail, too, each after its own timeout

@@ -95,11 +95,53 @@ class AntiEntropyTest {
     assertThat(limited.catalogIds()).containsExactly("web", "service:web");
   }
 
+  @Test
+  void writesFailedChecksAndRemovalsAtOnceWhileAnOverloadRefusesTheRest() {
+    var busy = new SimulatedAgent();
+    var catalog = new LimitedCatalog(busy.catalog);
+    busy.started(Runnable::run, catalog);
+    busy.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\",\"Status\":\"passing\"}}");
+    busy.service("{\"Name\":\"old\"}");
+    catalog.overloaded = true;
+    busy.service("{\"Name\":\"new\"}");
+    busy.time.advance(Duration.ofMinutes(3)); // a full round is refused too
+
+    busy.result("service:web", CheckStatus.CRITICAL, "down");
+    busy.registrations.deregisterService("old");
+
+    assertThat(busy.catalogCheck("service:web").status()).isEqualTo("critical");
+    assertThat(busy.catalogIds()).containsExactly("web", "service:web");
+    catalog.overloaded = false;
+    busy.time.advance(SyncIntervals.DEFAULT.retry().multipliedBy(2));
+    assertThat(busy.catalogIds()).contains("new");
+  }
+
+  @Test
+  void doesNotAnswerEachLocalChangeWithRequestsDuringAnOverload() {
+    var busy = new SimulatedAgent();
+    var catalog = new LimitedCatalog(busy.catalog);
+    busy.started(Runnable::run, catalog);
+    catalog.overloaded = true;
+    int before = catalog.changes + catalog.views;
+
+    for (int port = 1; port <= 1000; port++) {
+      busy.service("{\"Name\":\"web\",\"Port\":" + port + "}");
+      busy.time.advance(Duration.ofMillis(30));
+    }
+
+    assertThat(catalog.changes + catalog.views - before).isBetween(10, 21);
+  }
+
   private static final class LimitedCatalog implements AntiEntropy.Catalog {
     private final NodeCatalog catalog;
     private boolean refuses;
     private boolean unreachable;
     private boolean denies;
+
+    /// Refuses reads and the registration of services.
+    private boolean overloaded;
+
+    private int views;
     private boolean lacksFailCheck;
     private int changes;
 
@@ -110,6 +152,11 @@ class AntiEntropyTest {
     @Override
     public CompletableFuture<Void> change(CatalogCommand command, String token) {
       changes++;
+      if (overloaded
+          && command instanceof CatalogCommand.Register register
+          && register.service().isPresent()) {
+        return busy();
+      }
       if (denies) {
         return CompletableFuture.failedFuture(new ApiException(ErrorKind.FORBIDDEN, "denied"));
       }
@@ -123,6 +170,10 @@ class AntiEntropyTest {
 
     @Override
     public CompletableFuture<CatalogView> view() {
+      views++;
+      if (overloaded) {
+        return busy();
+      }
       return unreachable ? lost() : catalog.view();
     }
 
@@ -131,6 +182,10 @@ class AntiEntropyTest {
       return lacksFailCheck
           ? CompletableFuture.failedFuture(new ApiException(ErrorKind.NO_LEADER, "unknown method"))
           : catalog.fail(check);
+    }
+
+    private static <T> CompletableFuture<T> busy() {
+      return CompletableFuture.failedFuture(new ApiException(ErrorKind.OVERLOADED, "busy"));
     }
 
     private static <T> CompletableFuture<T> lost() {

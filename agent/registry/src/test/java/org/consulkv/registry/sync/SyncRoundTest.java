@@ -57,8 +57,8 @@ class SyncRoundTest {
   private final SyncRound.Listener listener =
       new SyncRound.Listener() {
         @Override
-        public void limited(String token) {
-          limited.add(token);
+        public void limited(SyncRound.Lane lane) {
+          limited.add(lane.token());
         }
 
         @Override

@@ -169,7 +169,7 @@ public final class Activity extends ClientCommand {
             reported = e.text();
             terminal.error(failure() + ", will retry: " + reported);
           }
-          delay.pause(RETRY);
+          delay.beforeRetry(RETRY, e);
         }
       }
     } catch (InterruptedException e) {

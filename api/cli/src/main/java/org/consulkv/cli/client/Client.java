@@ -1,8 +1,6 @@
 package org.consulkv.cli.client;
 
 import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -152,29 +150,24 @@ public final class Client {
     private volatile boolean attempted;
     private volatile boolean written;
     private volatile boolean filtered;
-    private volatile boolean noted;
-    private volatile @Nullable OutputStream notices;
+    private volatile @Nullable Refusals refusals;
     private volatile Consumer<RequestFailure> failureListener = _ -> {};
     private volatile Runnable thresholdListener = () -> {};
 
-    /// Makes requests wait and try again after status 429.
+    /// Makes requests wait and try again after a [refusal][Refusals].
     ///
     /// @param notices receives one line, before the first wait
     public void waitOutRefusals(OutputStream notices) {
-      this.notices = notices;
+      waitOutRefusals(new Refusals(notices, RetryDelay.REAL, System::nanoTime));
     }
 
-    boolean waitsOutRefusals() {
-      return notices != null;
+    void waitOutRefusals(Refusals waiting) {
+      refusals = waiting;
     }
 
-    void noteWait() {
-      OutputStream out = notices;
-      if (out != null && !noted) {
-        noted = true;
-        new PrintStream(out, true, StandardCharsets.UTF_8)
-            .println("Note: a rate limit refuses requests (status 429); waiting and trying again");
-      }
+    /// Null if refusals are not waited out.
+    @Nullable Refusals refusals() {
+      return refusals;
     }
 
     /// Sets the listener that learns of each failure before its [ClientError] is thrown.
@@ -192,11 +185,16 @@ public final class Client {
       thresholdListener.run();
     }
 
-    ClientError failed(RequestFailure failure) {
+    ClientError failed(RequestFailure failure, Duration retryAfter) {
       attempted = true;
       failureListener.accept(failure);
       return new ClientError(
-          failure.message(), failure.status(), failure.kind(), failure.fault(), failure.reason());
+          failure.message(),
+          failure.status(),
+          failure.kind(),
+          failure.fault(),
+          failure.reason(),
+          retryAfter);
     }
 
     void addWrite() {

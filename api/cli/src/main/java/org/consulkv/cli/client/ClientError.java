@@ -1,11 +1,14 @@
 package org.consulkv.cli.client;
 
+import java.time.Duration;
+
 /// A request that failed or was answered with an unexpected status. The message names the request
 /// and the reason.
 public final class ClientError extends RuntimeException {
   private static final int OTHER_FAILURE = -1;
 
   private final String reason;
+  private final Duration retryAfter;
   private final int status;
   private final FailureKind kind;
   private final NetworkFault fault;
@@ -21,11 +24,19 @@ public final class ClientError extends RuntimeException {
         status,
         status == RequestFailure.NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER,
         NetworkFault.OTHER,
-        message);
+        message,
+        Duration.ZERO);
   }
 
-  ClientError(String message, int status, FailureKind kind, NetworkFault fault, String reason) {
+  ClientError(
+      String message,
+      int status,
+      FailureKind kind,
+      NetworkFault fault,
+      String reason,
+      Duration retryAfter) {
     super(message, null, false, false);
+    this.retryAfter = retryAfter;
     this.reason = reason;
     this.status = status;
     this.kind = kind;
@@ -50,18 +61,23 @@ public final class ClientError extends RuntimeException {
     return status;
   }
 
-  /// Whether a limit has refused the request, with status 429.
+  /// Whether a rate limit or an overload has refused the request. The agent itself works.
   public boolean isRefusal() {
-    return status == 429;
+    return retryAfter.isPositive();
+  }
+
+  /// The least pause before the next request; zero unless this is a [refusal][#isRefusal].
+  public Duration retryAfter() {
+    return retryAfter;
   }
 
   /// Whether the connection or the agent has failed, so that another attempt may succeed. That
-  /// includes a refusal with status 500, whose cause may be a node or a check that is about to
+  /// includes a rejection with status 500, whose cause may be a node or a check that is about to
   /// appear.
   public boolean isTransient() {
     return switch (kind) {
       case BAD_REQUEST, FORBIDDEN, UNKNOWN_TOKEN, DISABLED, EXCLUDED -> false;
-      default -> status == RequestFailure.NO_RESPONSE || status >= 500;
+      default -> status == RequestFailure.NO_RESPONSE || (status >= 500 && !isRefusal());
     };
   }
 

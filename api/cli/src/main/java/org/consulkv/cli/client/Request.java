@@ -5,11 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +24,7 @@ public final class Request {
   private static final int COPY_BYTES = 64 * 1024;
   private static final int MAX_REDIRECTS = 10;
   private static final int FORBIDDEN = 403;
-  private static final int TOO_MANY_REQUESTS = 429;
+
   private static final long REFUSAL_WAIT_SECONDS = 60;
 
   /// Commands read these before their query, so they do not count as results.
@@ -147,8 +142,8 @@ public final class Request {
     return this;
   }
 
-  /// Sets how long refusals with status 429 are waited out. The default is the client's timeout, or
-  /// else a minute.
+  /// Sets how long [Refusals] are waited out. The default is the client's timeout, or else a
+  /// minute.
   public Request waitingAtMost(Duration limit) {
     refusalWait = limit;
     return this;
@@ -158,14 +153,10 @@ public final class Request {
   /// Accepts any status, but no page that a proxy sends in place of the agent's response.
   ///
   /// Another host receives neither the token nor the password. A request of a command that a rate
-  /// limit has refused is [repeated][#waitingAtMost]: it had no effect, even if it is a write. So
-  /// is one whose token was refused, if the token file has another one by then.
+  /// limit or an overload has refused is [repeated][#waitingAtMost]: it had no effect, even if it
+  /// is a write. So is one whose token was refused, if the token file has another one by then.
   public Response send() {
-    long startNanos = System.nanoTime();
-    Response response = follow();
-    while (response.status() == TOO_MANY_REQUESTS && Refusal.await(this, response, startNanos)) {
-      response = follow();
-    }
+    Response response = sendWhileRefused();
     if (response.status() == FORBIDDEN && hasOutdatedToken()) {
       response.close();
       return follow();
@@ -178,7 +169,22 @@ public final class Request {
     return !config.token().secret().equals(secret);
   }
 
-  private Response follow() {
+  private Response sendWhileRefused() {
+    Refusals refusals = usage.refusals();
+    try {
+      return refusals == null ? follow() : refusals.send(this, refusalWait);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ClientError(describe() + ": interrupted");
+    }
+  }
+
+  String path() {
+    return path;
+  }
+
+  /// Sends the request once, and follows redirects.
+  Response follow() {
     secret = config.token().secret();
     Redirect at = new Redirect(target, target.prefix() + pathAndQuery());
     for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
@@ -277,15 +283,22 @@ public final class Request {
           FailureKind.NO_RESPONSE,
           error.fault(),
           error.text(),
-          describe() + ": " + error.text());
+          describe() + ": " + error.text(),
+          Duration.ZERO);
     }
   }
 
   ClientError failed(
-      int status, FailureKind kind, NetworkFault fault, String reason, String message) {
+      int status,
+      FailureKind kind,
+      NetworkFault fault,
+      String reason,
+      String message,
+      Duration retryAfter) {
     String address = target.unix() ? target.host() : target.hostPort().toString();
     return usage.failed(
-        new RequestFailure(address, target.tls(), path, status, kind, fault, reason, message));
+        new RequestFailure(address, target.tls(), path, status, kind, fault, reason, message),
+        retryAfter);
   }
 
   private void recordUse(Response response) {
@@ -335,7 +348,7 @@ public final class Request {
     return lower.toString();
   }
 
-  private String pathAndQuery() {
+  String pathAndQuery() {
     return params.isEmpty() ? path : path + "?" + String.join("&", params);
   }
 
@@ -421,51 +434,6 @@ public final class Request {
   private static void close(@Nullable Connection connection) {
     if (connection != null) {
       connection.close();
-    }
-  }
-
-  /// Waits after status 429. Only a command that gets that status loads this class.
-  private static final class Refusal {
-    /// The routes for health also use the status for their result, but without `Retry-After`.
-    private static final String HEALTH = "/v1/(agent/health/.*|operator/autopilot/(health|state))";
-
-    /// Returns whether to repeat the request; it has then closed the response.
-    static boolean await(Request request, Response response, long startNanos) {
-      String header = response.header("Retry-After");
-      Duration pause = retryAfter(header);
-      if (!request.usage.waitsOutRefusals()
-          || response.header("X-Consul-Error-Effect").equals("unknown")
-          || (header.isEmpty() && request.path.matches(HEALTH))
-          || pause.compareTo(request.refusalWait.minusNanos(System.nanoTime() - startNanos)) > 0) {
-        return false;
-      }
-      response.close();
-      request.usage.noteWait();
-      try {
-        RetryDelay.REAL.pause(pause);
-        return true;
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new ClientError(request.describe() + ": interrupted");
-      }
-    }
-
-    /// The pause that the header `Retry-After` asks for, as seconds or a date; at least a second.
-    private static Duration retryAfter(String text) {
-      long seconds;
-      try {
-        seconds =
-            text.matches("\\d{1,18}")
-                ? Long.parseLong(text)
-                : Instant.now()
-                        .until(
-                            ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME),
-                            ChronoUnit.SECONDS)
-                    + 1;
-      } catch (DateTimeParseException _) {
-        seconds = 1; // Consul sends no such header
-      }
-      return Duration.ofSeconds(Math.max(1, seconds));
     }
   }
 }

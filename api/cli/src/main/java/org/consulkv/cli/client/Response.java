@@ -184,6 +184,15 @@ public final class Response implements AutoCloseable {
     }
   }
 
+  /// Reads the short body of an error now, so that a pause holds no connection.
+  void detach() {
+    try (this) {
+      body = new ByteArrayInputStream(body.readNBytes(MEMORY_BYTES));
+    } catch (IOException _) {
+      body = InputStream.nullInputStream(); // the status says enough
+    }
+  }
+
   /// Receives the body of a success now, a long one into a temporary file, and returns this
   /// response. A command that prints a list needs this: its output can block for any time, and the
   /// agent disconnects a client that stops reading.
@@ -225,7 +234,8 @@ public final class Response implements AutoCloseable {
         RequestFailure.NO_RESPONSE,
         FailureKind.NO_RESPONSE,
         NetError.isClosed(e) ? NetworkFault.CLOSED : NetworkFault.OTHER,
-        reason);
+        reason,
+        Duration.ZERO);
   }
 
   /// Reads the next element of the JSON array in the body, which may be larger than the memory.
@@ -313,7 +323,8 @@ public final class Response implements AutoCloseable {
             : FailureKind.of(status, kind),
         kind.isEmpty() ? ErrorsWithoutKind.fault(reason) : NetworkFault.OTHER,
         reason,
-        "Unexpected response code: " + status + " (" + reason + ")");
+        "Unexpected response code: " + status + " (" + reason + ")",
+        Refusals.retryAfter(this, request.path()));
   }
 
   @Override

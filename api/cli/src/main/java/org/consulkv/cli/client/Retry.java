@@ -11,14 +11,14 @@ public final class Retry {
   private Retry() {}
 
   /// Repeats an attempt after [transient][ClientError#isTransient] errors. No attempt starts later
-  /// than the limit after the first one.
+  /// than the limit after the first one. Refusals are left to [Refusals], which has a budget.
   public static <T> T during(Duration limit, Supplier<T> attempt) {
     long startNanos = System.nanoTime();
     while (true) {
       try {
         return attempt.get();
       } catch (ClientError e) {
-        if (!e.isTransient() || System.nanoTime() - startNanos >= limit.toNanos() || !pause()) {
+        if (!e.isTransient() || System.nanoTime() - startNanos >= limit.toNanos() || !pause(e)) {
           throw e;
         }
       }
@@ -26,9 +26,9 @@ public final class Retry {
   }
 
   /// Returns false if the thread was interrupted.
-  private static boolean pause() {
+  private static boolean pause(ClientError error) {
     try {
-      RetryDelay.REAL.pause(PAUSE);
+      RetryDelay.REAL.beforeRetry(PAUSE, error);
       return true;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

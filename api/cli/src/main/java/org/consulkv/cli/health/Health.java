@@ -228,7 +228,7 @@ public final class Health extends ClientCommand {
         return failed ? read(client, service) : awaitChange(last, client, service);
       } catch (ClientError e) {
         terminal.error(failure() + ", will retry: " + e.text());
-        delay.pause(RETRY);
+        delay.beforeRetry(RETRY, e);
         // The agent may have started again with lower indexes.
         failed = true;
       }

@@ -136,7 +136,7 @@ public final class KvWatch extends ClientCommand {
       reportedFailure = error.text();
       terminal.error(failure() + ", will retry: " + reportedFailure);
     }
-    delay.pause(backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE);
+    delay.beforeRetry(backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE, error);
   }
 
   private void apply(WatchResult events, Terminal terminal) {

@@ -40,8 +40,8 @@ final class Lease {
     return lockDelay;
   }
 
-  /// Reads the lock, and extends the lease if it is held. If a rate limit refuses the read, which
-  /// another program with the same token can cause, it asks only for the key's holder.
+  /// Reads the lock, and extends the lease if it is held. If an overload or a rate limit refuses
+  /// the read, which another program can cause, it asks only for the key's holder.
   ///
   /// @param wait the longest time to wait for a change
   /// @return whether the lock is held

@@ -243,7 +243,7 @@ final class LockRun {
 
   private static boolean sleepBeforeRetry() {
     try {
-      RetryDelay.REAL.pause(RETRY);
+      RetryDelay.REAL.pause(RetryDelay.jittered(RETRY, Duration.ZERO));
       return true;
     } catch (InterruptedException e) {
       return false;

@@ -1,15 +1,22 @@
 package org.consulkv.cli.lock;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
 
 /// A session that its own thread renews until it is closed.
 ///
 /// Threading: thread-safe.
 final class LockSession implements AutoCloseable {
   private static final Duration TTL = Duration.ofSeconds(15);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// Leaves time for further renewals, whatever `Retry-After` says.
+  private static final Duration MAX_RETRY = Duration.ofSeconds(3);
 
   private final LockRequests kv;
   private final String id;
@@ -50,8 +57,8 @@ final class LockSession implements AutoCloseable {
       try {
         alive = kv.renewSession(id);
         pause = TTL.dividedBy(2);
-      } catch (ClientError _) {
-        pause = Duration.ofSeconds(1);
+      } catch (ClientError e) {
+        pause = Collections.min(List.of(RetryDelay.jittered(RETRY, e.retryAfter()), MAX_RETRY));
       }
     }
     if (!alive) {

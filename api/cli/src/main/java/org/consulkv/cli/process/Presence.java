@@ -87,8 +87,13 @@ public final class Presence implements AutoCloseable {
     } catch (ClientError e) {
       failed(e);
       beatRetry = longer(beatRetry);
-      return beatRetry;
+      return pauseAfter(e, beatRetry);
     }
+  }
+
+  /// No `Retry-After` delays a heartbeat beyond its usual interval.
+  private Duration pauseAfter(ClientError error, Duration planned) {
+    return Collections.min(List.of(RetryDelay.jittered(planned, error.retryAfter()), interval));
   }
 
   /// The first retries are quick, because a load balancer may send them to another agent.
@@ -125,7 +130,7 @@ public final class Presence implements AutoCloseable {
     } catch (ClientError e) {
       failed(e);
       retry = longer(retry);
-      return retry;
+      return RetryDelay.jittered(retry, e.retryAfter());
     }
   }
 

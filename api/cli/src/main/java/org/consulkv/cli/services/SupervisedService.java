@@ -8,6 +8,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.process.Presence;
 import org.consulkv.ports.StartingOutput;
@@ -120,7 +121,7 @@ final class SupervisedService implements AutoCloseable {
         Response token = lookups.get("/v1/acl/token/self").send()) {
       return !leader.text().strip().equals("\"\"") && token.status() < 500;
     } catch (ClientError e) {
-      return !e.isTransient();
+      return !e.isTransient() && !e.isRefusal();
     }
   }
 
@@ -167,7 +168,9 @@ final class SupervisedService implements AutoCloseable {
         }
         announced = false;
       }
-      LockSupport.parkNanos((announced || announce() == null ? PORT_POLL : RETRY).toNanos());
+      ClientError error = announced ? null : announce();
+      LockSupport.parkNanos(
+          (error == null ? PORT_POLL : RetryDelay.jittered(RETRY, error.retryAfter())).toNanos());
     }
     return false;
   }

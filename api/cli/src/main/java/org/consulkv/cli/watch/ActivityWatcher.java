@@ -140,7 +140,7 @@ public final class ActivityWatcher {
           "[ERR] consul.watch: Watch (type: " + TYPE + ") errored: " + failure + ", will retry");
     }
     long limit = error.isTransient() ? MAX_OUTAGE_RETRY_SECONDS : MAX_RETRY_SECONDS;
-    delay.pause(Duration.ofSeconds(Math.min(retrySeconds, limit)));
+    delay.beforeRetry(Duration.ofSeconds(Math.min(retrySeconds, limit)), error);
     retrySeconds = Math.min(2 * retrySeconds, MAX_RETRY_SECONDS);
   }
 }

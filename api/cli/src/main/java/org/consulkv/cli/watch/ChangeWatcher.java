@@ -58,7 +58,7 @@ public final class ChangeWatcher {
                   + ", retry in "
                   + backoff.toSeconds()
                   + "s");
-          delay.pause(backoff);
+          delay.beforeRetry(backoff, error);
         });
   }
 

@@ -133,7 +133,7 @@ public final class Watcher {
             + ", retry in "
             + seconds
             + "s");
-    pause.pause(Duration.ofSeconds(seconds));
+    pause.beforeRetry(Duration.ofSeconds(seconds), error);
   }
 
   /// Called for each change, one at a time.

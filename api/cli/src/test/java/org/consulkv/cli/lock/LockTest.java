@@ -52,6 +52,18 @@ class LockTest {
     assertThat(agent.requests()).anyMatch(request -> request.contains("check-session"));
   }
 
+  @Test
+  void keepsTheLockWhileAnOverloadRefusesItsWaits() {
+    String[] overloaded = {"X-Consul-Error-Kind: overloaded", "Retry-After: 1"};
+    String held = heldBy("s1").replace("[", "").replace("]", "");
+    agent.on(READ, 200, heldBy("s1"), INDEX).on(READ, 200, heldBy("s1"), INDEX);
+    agent.on(READ, 503, "busy", overloaded).on(WATCH, 503, "busy", overloaded);
+    agent.on("PUT /v1/txn?consistent=", 200, "{\"Results\":[{\"KV\":" + held + "}]}");
+
+    assertThat(shell.run("lock", "-monitor-retry=0", "job", "sleep 3")).isZero();
+    assertThat(agent.requests()).filteredOn(WATCH::equals).hasSizeBetween(1, 10);
+  }
+
   private static String heldBy(String session) {
     return "[{\"Key\":\"job/.lock\",\"Flags\":"
         + FLAGS

@@ -12,7 +12,8 @@ import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
 /// Repeats work in rounds, one at a time. No failure ends it: a round that throws, or whose future
-/// fails, is reported to [Timers#taskFailed], and the next one follows after a backoff.
+/// fails, is reported to [Timers#taskFailed], and the next one follows after a backoff, which
+/// honours [RetryAfter].
 ///
 /// Threading: thread-safe once configured; guarded by its own lock, which is not held while work or
 /// callbacks run. A round that was stopped may still be running when a new one starts.
@@ -164,7 +165,7 @@ public final class PeriodicTask implements AutoCloseable {
       timers.taskFailed(name, cause);
       failureListener.accept(cause, failures);
     } finally {
-      finish(round, backoff.pause(failures), failures);
+      finish(round, RetryAfter.honoured(backoff.pause(failures), cause), failures);
     }
   }
 

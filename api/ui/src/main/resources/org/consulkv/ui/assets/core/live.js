@@ -1,6 +1,7 @@
 // Keeps the result of a read up to date: with a stream, blocking queries or, for endpoints without an index, by polling.
 import { ApiError, exchange, headersOf, urlOf } from "./api.js";
 import { NDJSON, serve, toReply } from "./query-pool.js";
+import { retryMillis } from "./retry.js";
 import { cluster, notify } from "./state.js";
 
 /** @import { Request } from "./api.js" */
@@ -18,7 +19,7 @@ import { cluster, notify } from "./state.js";
 const RESULT_FIELD = '"Result":';
 const WAIT = "20s";
 const PAUSE_MILLIS = 250;
-const RETRY_MILLIS = 1000;
+const MIN_POLL_MILLIS = 1000;
 const RETRY_DENIED_MILLIS = 10_000;
 const TIMEOUT_MILLIS = 30_000;
 
@@ -106,6 +107,7 @@ export class Live {
 
   #query;
   #text = "";
+  #failures = 0;
   #running = new AbortController();
 
   /** @param {Query} query */
@@ -142,11 +144,13 @@ export class Live {
     let delayMillis = query.pollMillis ?? query.pauseMillis ?? PAUSE_MILLIS;
     /** @type {string | null} */
     let next = null;
+    let retryAfterMillis = 0;
     try {
       if (query.needsLeader && cluster.lacksLeader) throw new ApiError(409, NEEDS_LEADER);
       const blocked = index && (await block(query, index, signal, (line) => this.#acceptEvent(line)));
       const reply = blocked || (await this.#readNow(signal));
       if (signal.aborted) return;
+      retryAfterMillis = reply.retryAfterMillis ?? 0;
       this.#accept(reply);
       // The return of a leader does not end a blocking query, so it is polled for.
       next = query.pollMillis || !reply.hasLeader ? null : reply.index;
@@ -154,11 +158,11 @@ export class Live {
       if (signal.aborted) return;
       this.error = error instanceof ApiError ? error : new ApiError(0, String(error));
       if (!this.error.isTemporary) this.data = undefined;
-      delayMillis = this.error.isTemporary ? RETRY_MILLIS : RETRY_DENIED_MILLIS;
+      delayMillis = this.error.isTemporary ? retryMillis(++this.#failures, retryAfterMillis) : RETRY_DENIED_MILLIS;
     }
     notify();
     const readNext = () => !signal.aborted && !document.hidden && this.#read(next, signal);
-    setTimeout(readNext, next ? delayMillis : Math.max(delayMillis, RETRY_MILLIS));
+    setTimeout(readNext, next ? delayMillis : Math.max(delayMillis, MIN_POLL_MILLIS));
   }
 
   /** @param {AbortSignal} cancelled */
@@ -189,6 +193,7 @@ export class Live {
     }
     this.#text = text;
     this.error = undefined;
+    this.#failures = 0;
     this.hasLeader = hasLeader;
     this.staleSince = ageMillis && (!hasLeader || cluster.lacksLeader) ? Date.now() - ageMillis : undefined;
     this.confirmedAt = Date.now();

@@ -16,6 +16,7 @@ const TIMEOUT_MILLIS = 25_000;
  * @typedef {object} Reply
  * @property {number} status
  * @property {string | null} [kind] of an error
+ * @property {number} [retryAfterMillis] above 0 if the request was refused because of load
  * @property {string | null} index
  * @property {boolean} hasLeader
  * @property {number} [ageMillis]
@@ -35,6 +36,7 @@ export async function toReply(response) {
   return {
     status: response.status,
     kind: response.headers.get("X-Consul-Error-Kind"),
+    retryAfterMillis: 1000 * (Number(response.headers.get("Retry-After")) || 0),
     index: response.headers.get("X-Consul-Index"),
     hasLeader: response.headers.get("X-Consul-KnownLeader") !== "false",
     ageMillis: Number(response.headers.get("X-Consul-LastContact")),

@@ -1,7 +1,10 @@
 package org.consulkv.server.engine.error;
 
+import java.time.Duration;
+import org.consulkv.ports.loop.RetryAfter;
+
 /// A request that cannot be fulfilled, with the message for the client.
-public class ApiException extends RuntimeException {
+public class ApiException extends RuntimeException implements RetryAfter {
   private final ErrorKind kind;
   private final ErrorKind reportedKind;
 
@@ -44,5 +47,12 @@ public class ApiException extends RuntimeException {
   /// one status, or where Consul's status misleads. It does not travel in a remote operation.
   public ErrorKind reportedKind() {
     return reportedKind;
+  }
+
+  @Override
+  public Duration retryAfter() {
+    return kind == ErrorKind.OVERLOADED || kind == ErrorKind.TOO_MANY_REQUESTS
+        ? UNDER_LOAD
+        : Duration.ZERO;
   }
 }
