@@ -27,7 +27,9 @@ export class AppShell extends View {
   willUpdate() {
     // The loss of the leader does not end blocking queries, so this polls. An error is that of an agent without servers.
     const leader = this.watch({ path: "status/leader", params: { stale: "" }, pollMillis: 3000 });
-    setLacksLeader(leader.error ? leader.error.status >= 500 : leader.data === "");
+    // An overload says nothing about the leader, and a switch would repeat all queries.
+    if (leader.error?.kind !== "overloaded")
+      setLacksLeader(leader.error ? leader.error.status >= 500 : leader.data === "");
     this.#needsLogin = needsLogin(this);
     if (this.#needsLogin !== false) this.#closePage();
     else if (this.#routeId !== route.id) void this.#openPage();
