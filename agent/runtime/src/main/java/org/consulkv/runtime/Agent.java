@@ -2,10 +2,14 @@ package org.consulkv.runtime;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManager;
 import org.consulkv.cache.view.Views;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueues;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
@@ -168,4 +172,19 @@ public interface Agent extends AutoCloseable {
   /// Stops without leaving the cluster.
   @Override
   void close();
+
+  /// The queues in which requests wait for their admission.
+  default AdmissionQueues admission() {
+    SortedMap<String, AdmissionQueue> queues = new TreeMap<>();
+    queues.put("forwarded-writes", router().forwarding().writes());
+    queues.put("forwarded-reads", router().forwarding().reads());
+    server()
+        .map(it -> it.gateway().admission())
+        .ifPresent(own -> {
+          queues.put("writes", own.writes());
+          queues.put("reads", own.reads());
+          queues.put("long-reads", own.longReads());
+        });
+    return new AdmissionQueues(queues);
+  }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.runtime;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.FileDescriptorLimit;
 import org.consulkv.environment.process.InstrumentedTimers;
 import org.consulkv.environment.process.UncaughtFailures;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.limits.queuing.WorkerThreads;
@@ -244,6 +246,9 @@ public final class RunningAgent implements Agent {
             agent, dependencies.clock(), dependencies.timers(), dependencies.randomSource());
       }
       agent.registerGauges();
+      // Renewals are not refused, but those on new connections may not get through.
+      ExpiryGuard expiry = agent.resources().expiry();
+      agent.admission().duringOverload(_ -> expiry.missed(Duration.ZERO));
       var _ = cluster.nameLost().thenRun(agent::nameLost);
       rollback.commit();
       return agent;

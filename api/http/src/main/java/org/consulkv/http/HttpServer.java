@@ -143,6 +143,7 @@ public final class HttpServer implements AutoCloseable {
       HttpListener listener = HttpListener.start(listening, api, tls);
       rollback.add(listener::close);
       serveCalls(agent, api, listener::loop, audit);
+      agent.admission().duringOverload(listener::setOverloaded);
       rollback.commit();
       return new HttpServer(listener, audit, agent.autoCertificate());
     }
@@ -168,7 +169,6 @@ public final class HttpServer implements AutoCloseable {
             loops,
             agent.cluster().positions(),
             agent.resources(),
-            agent.router().timers(),
             new AccessLog(agent.cluster().requestLog()))
         .addTo(
             agent.rpc(),

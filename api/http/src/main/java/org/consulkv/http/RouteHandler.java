@@ -110,8 +110,15 @@ final class RouteHandler implements RequestHandler {
   private void serve() {
     if (EventStream.isRequestedBy(request)) {
       request.serveHere(true, () -> EventStream.open(request));
-    } else {
+      return;
+    }
+    // A refusal that must be audited takes the whole way through the gateway.
+    RuntimeException overload =
+        audit.isEnabled() ? null : request.api().forwarder().refusalOnArrival(request);
+    if (overload == null) {
       request.serve();
+    } else {
+      request.sendError(overload);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.rpc;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
@@ -10,7 +11,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
@@ -22,9 +22,9 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.Socket;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Promise;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -41,11 +41,8 @@ public enum SocketTransport {
   NIO;
 
   private static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
+  private static final int TCP_ESTABLISHED = 1;
   private static final Duration SELECT_TIMEOUT = Duration.ofSeconds(5);
-
-  /// How long a loop runs tasks before it polls its sockets. With Netty's default, a steady flow of
-  /// tasks from other threads would make clients wait a second for each step.
-  private static final Duration TASK_TIME = Duration.ofMillis(10);
 
   /// Returns the transports that work on this machine, the best one first.
   public static List<SocketTransport> available() {
@@ -67,13 +64,7 @@ public enum SocketTransport {
           @Override
           protected IoEventLoop newChild(
               Executor executor, IoHandlerFactory sockets, Object... unused) {
-            return new SingleThreadIoEventLoop(
-                this,
-                executor,
-                sockets,
-                Integer.MAX_VALUE,
-                RejectedExecutionHandlers.reject(),
-                TASK_TIME.toMillis());
+            return new BalancedEventLoop(this, executor, sockets);
           }
         };
     loops.forEach(loop -> loop.execute(() -> {}));
@@ -119,6 +110,24 @@ public enum SocketTransport {
     return socket instanceof EpollSocketChannel tcp && tcp.isActive()
         ? Duration.ofMillis(tcp.tcpInfo().lastDataRecv())
         : Duration.ZERO;
+  }
+
+  /// Changes how many connections the kernel completes before they are accepted. It ignores further
+  /// requests, which their clients repeat after a second. Has no effect without epoll.
+  public static void setBacklog(Channel listening, int connections) throws IOException {
+    if (listening instanceof EpollServerSocketChannel tcp && tcp.isActive()) {
+      new Socket(tcp.fd().intValue()).listen(connections);
+    }
+  }
+
+  /// Whether the kernel has received the end of a TCP connection, even if this process has not read
+  /// that yet. False if that is unknown, as without epoll. Any thread.
+  public static boolean hasPeerClosed(Channel socket) {
+    try {
+      return socket instanceof EpollSocketChannel tcp && tcp.tcpInfo().state() != TCP_ESTABLISHED;
+    } catch (ChannelException _) {
+      return true; // this side has closed it
+    }
   }
 
   /// Waits for the result of `bind`, and fails it after 30 s. Netty only logs an error that is

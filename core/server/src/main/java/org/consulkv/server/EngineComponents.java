@@ -13,6 +13,7 @@ import org.consulkv.server.engine.capacity.StoreCapacity;
 import org.consulkv.server.engine.gateway.CallerMeter;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.ServerTokens;
+import org.consulkv.server.engine.load.AdmissionControl;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.log.BarrierWait;
@@ -129,7 +130,14 @@ final class EngineComponents implements AutoCloseable {
         config.datacenter(),
         context.primaryDatacenter(),
         tokens,
-        new CallerMeter(context.requestLimit(), load, limiter),
+        new CallerMeter(
+            context.requestLimit(),
+            load,
+            limiter,
+            AdmissionControl.of(
+                dependencies.resources().openRequests(),
+                dependencies.clock(),
+                dependencies.timers())),
         engine);
   }
 

@@ -60,6 +60,13 @@ final class Hold {
     }
   }
 
+  /// Leaves at most this time.
+  void shortenTo(Duration most) {
+    if (hasTimeLeft() && leftNanos > most.toNanos()) {
+      untilNanos = OptionalLong.of(router.nanos() + most.toNanos());
+    }
+  }
+
   /// Pauses within the time that [#hasTimeLeft] has found. The request keeps its place until
   /// [#leave], so that newer ones cannot take it between two pauses.
   ///

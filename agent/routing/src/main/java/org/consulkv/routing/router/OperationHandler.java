@@ -370,6 +370,7 @@ public final class OperationHandler {
           plain.credentials(),
           sender.endingStaleWaits(options.needsLeader() ? _ -> true : Sender::hasWaitedEnough),
           Envelope.Target.HERE,
+          plain.priority(),
           origin.deadline(),
           attempt,
           new Envelope.Records(

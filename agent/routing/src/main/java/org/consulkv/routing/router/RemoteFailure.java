@@ -10,6 +10,7 @@ import org.consulkv.routing.router.OperationsCodec.Failure;
 import org.consulkv.routing.router.OperationsCodec.OperationReply;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.log.AttemptRefusedException;
@@ -79,7 +80,8 @@ final class RemoteFailure {
             RpcErrors.isUnknownDatacenter(error),
             error instanceof AttemptRefusedException refusal
                 ? Optional.of(refusal.next())
-                : Optional.empty());
+                : Optional.empty(),
+            error instanceof OverloadException);
     return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure), "", 0);
   }
 
@@ -98,6 +100,9 @@ final class RemoteFailure {
             .filter(known -> known.name().equals(failure.kind()))
             .findAny()
             .orElse(ErrorKind.REFUSED);
+    if (failure.overload()) {
+      return new OverloadException(kind, failure.message());
+    }
     if (provenance.permissions() != 0) {
       return new Denied(kind, failure.message(), provenance);
     }

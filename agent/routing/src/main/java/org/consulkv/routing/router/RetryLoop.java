@@ -7,6 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Permit;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.rpc.Abandonable;
@@ -21,6 +25,7 @@ import org.consulkv.routing.router.RoutedCall.Trait;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.gateway.Redirect.Motive;
@@ -53,6 +58,9 @@ public final class RetryLoop {
 
   /// A server that was frozen for all of `rpc_hold_timeout` needs this time to catch up.
   private static final Duration MIN_INQUIRY = Duration.ofSeconds(2);
+
+  /// Enough for a new leader to apply the first entry of its term.
+  private static final Duration LAST_INQUIRIES = Duration.ofSeconds(1);
 
   private final Router router;
   private final Routable request;
@@ -167,7 +175,7 @@ public final class RetryLoop {
           attempt = router.attempts().after(refusal);
           startOver();
         } else {
-          send(requireNonNull(leg), requireNonNull(next));
+          sendInTurn(requireNonNull(leg), requireNonNull(next));
         }
       }
       case FALL_BACK -> requireNonNull(fallback).run();
@@ -225,7 +233,36 @@ public final class RetryLoop {
     };
   }
 
-  private void send(Leg way, InetSocketAddress receiver) {
+  /// Only the first call of a request waits for a permit, so that no later one is refused here.
+  private void sendInTurn(Leg way, InetSocketAddress receiver) {
+    AdmissionQueue queue =
+        wasSent || kind() == Kind.INQUIRY || !request.isOrdinary()
+            ? null
+            : router.forwarding().queueFor(way.destination(), way.call());
+    if (queue == null) {
+      var _ = send(way, receiver);
+      return;
+    }
+    CallerId caller = request.caller();
+    Permit free = queue.tryAcquire(caller);
+    if (free != null) {
+      ForwardingQueues.releaseAfter(send(way, receiver), free);
+      return;
+    }
+    Deadline deadline = request.deadline();
+    long bytes = Math.min(request.bodyBytes(), MemoryBudget.SMALL_BYTES);
+    AsyncErrors.whenDone(
+        queue.acquire(caller, bytes, () -> isCancelled || deadline.isOver(router.nanos())),
+        (permit, refusal) -> {
+          if (refusal == null) {
+            ForwardingQueues.releaseAfter(send(way, receiver), permit);
+          } else {
+            fail(AsyncErrors.cause(refusal));
+          }
+        });
+  }
+
+  private CompletableFuture<Answer> send(Leg way, InetSocketAddress receiver) {
     RoutedCall call = way.call();
     Kind kind = kind();
     Invariant.check(
@@ -244,6 +281,7 @@ public final class RetryLoop {
     }
     way.receivers().sent(answer);
     await(answer, it -> answered(way, it));
+    return answer;
   }
 
   private void answered(Leg way, Answer answer) {
@@ -286,7 +324,14 @@ public final class RetryLoop {
     switch (failure.reason()) {
       case UNREACHABLE, NO_LEADER -> decide(Failure.NOT_HERE, failure);
       case LOST -> decide(Failure.LOST, OutageException.lost(text, failure));
-      case REFUSED -> decide(Failure.ERROR, new ApiException(ErrorKind.REFUSED, text, failure));
+      case REFUSED -> {
+        if (kind() == Kind.INQUIRY && isFirst()) {
+          hold.shortenTo(LAST_INQUIRIES);
+          decide(Failure.NOT_HERE, failure);
+        } else {
+          decide(Failure.ERROR, new ApiException(ErrorKind.REFUSED, text, failure));
+        }
+      }
     }
   }
 

@@ -24,7 +24,8 @@ package org.consulkv.routing.router;
 /// server that then failed. A later agent passes it on at most once, and never waits.
 ///
 /// **How long it waits.** For `rpc_hold_timeout`, and within its deadline. A blocking query's time
-/// on a server does not count, and an inquiry gets at least 2 s.
+/// on a server does not count, and an inquiry gets at least 2 s. Once a server has said that no
+/// outcome will come, 1 s is left: a leader that has just been elected may say so by mistake.
 ///
 /// **At most one try of a write has an effect,** unless it is idempotent. After `LOST`, no row
 /// sends it again. It is asked about instead, and only `REFUSED_ATTEMPT`, which proves that the
@@ -36,8 +37,7 @@ final class RetryPolicy {
   enum Failure {
     /// No effect, and another agent or a later try may do better: the receiver is not the leader,
     /// knows none, cannot be reached, or has only a stale answer. So does an inquiry end that
-    /// brings no outcome, for example because of a rate limit, unless its server says that none
-    /// will.
+    /// brings no outcome, for example because of a rate limit.
     NOT_HERE,
     /// No effect, and this server has waited for a leader already, at the read barrier.
     WAITED_OUT,

@@ -38,6 +38,16 @@ public interface Routable {
     return Deadline.NONE;
   }
 
+  /// Whether this agent may queue and refuse the request, instead of leaving that to the server.
+  default boolean isOrdinary() {
+    return false;
+  }
+
+  /// The length of the request's body, which is in memory while it waits.
+  default long bodyBytes() {
+    return 0;
+  }
+
   /// The caller whose share the request uses while it waits.
   CallerId caller();
 

@@ -65,8 +65,14 @@ public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transpor
   ///   server may have a better one
   /// @param isDueAtOnce whether the server had no reason to wait. If it was still slow, later calls
   ///   prefer another one
+  /// @param isOverload whether the server has refused to admit the request
   /// @param delivery passes it to the caller. It may throw the error that the reply reports
-  public record Answer(boolean isLeaderless, boolean isDueAtOnce, Runnable delivery) {}
+  public record Answer(
+      boolean isLeaderless, boolean isDueAtOnce, boolean isOverload, Runnable delivery) {
+    public Answer(boolean isLeaderless, boolean isDueAtOnce, Runnable delivery) {
+      this(isLeaderless, isDueAtOnce, false, delivery);
+    }
+  }
 
   boolean has(Trait trait) {
     return traits.contains(trait);

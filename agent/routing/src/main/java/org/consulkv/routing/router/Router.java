@@ -13,6 +13,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.consulkv.base.time.Durations;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.membership.pool.MemberTags;
@@ -52,6 +53,7 @@ public final class Router implements AutoCloseable {
   private final Attempts attempts;
   private final LeaderWait leaderWait;
   private final Account waiting;
+  private final ForwardingQueues forwarding;
 
   /// Counted by datacenter, so that the requests for one that is down cannot exhaust the limit for
   /// the others.
@@ -99,6 +101,7 @@ public final class Router implements AutoCloseable {
     leaderWait = new LeaderWait(timers, randomSource);
     leadership.onLeaderReady(this::leaderReady);
     waiting = Account.ofSlots(config.maxWaiting());
+    forwarding = ForwardingQueues.of(MemoryPlan.PROCESS.openRequests(), clock, timers);
     indirectSelector = newSelector(config.datacenter());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
   }
@@ -107,6 +110,10 @@ public final class Router implements AutoCloseable {
   /// at most 25 s. A server without a leader counts as reached.
   public boolean serversInReach() {
     return clock.nanos() - unreachableUntilNanos >= 0;
+  }
+
+  public ForwardingQueues forwarding() {
+    return forwarding;
   }
 
   /// Sets the action that runs when [#serversInReach] becomes false. It must not block.
@@ -351,7 +358,7 @@ public final class Router implements AutoCloseable {
   /// Threading: thread-safe, and cheap enough for every request.
   public interface Leadership {
     /// Whether this agent is the leader.
-    boolean leads();
+    public boolean leads();
 
     /// The leader's address, if another agent is the leader and its address is known.
     Optional<InetSocketAddress> leader();

@@ -10,6 +10,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.OverloadException;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -42,7 +43,8 @@ public final class RpcErrors {
 
   /// Whether another server has received an operation, and has reported this error about it.
   public static boolean isReported(Throwable failure) {
-    return AsyncErrors.cause(failure) instanceof RemoteFailure.Reported;
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof RemoteFailure.Reported || cause instanceof OverloadException;
   }
 
   /// Any failure of a call that the transport has not classified counts as a lost answer.

@@ -80,6 +80,16 @@ class RetryLoopTest {
   }
 
   @Test
+  void asksAgainAfterAServerHasSaidThatNoOutcomeWillCome() {
+    replies(Reason.LOST, Reason.REFUSED, "refused 2", "done");
+    FakeRequest write = FakeRequest.write().attempting(FIRST);
+    var _ = write.toServer(client);
+    cluster.time.advance(Duration.ofSeconds(1));
+
+    assertThat(write.result).isCompletedWithValue(Bytes.utf8("done"));
+  }
+
+  @Test
   void theAnswerToAnInquiryMayBeAnError() {
     replies(Reason.LOST, "error");
 

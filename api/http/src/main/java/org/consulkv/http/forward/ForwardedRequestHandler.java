@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,17 +19,13 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.process.ProcessResources;
-import org.consulkv.limits.queuing.FairQueue;
-import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RequestTrace.Phase;
-import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -38,19 +33,18 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.Positions;
 import org.consulkv.rpc.RpcServer;
-import org.consulkv.server.engine.error.Overload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Answers requests that other agents forward, with the routes of this agent.
 ///
-/// Requests are queued fairly for the event loops of HTTP. Two kinds stay on the event loop of
-/// their connection, which saves two changes of thread:
+/// Requests run on the event loops of HTTP, where the gateway admits them like any other. Two kinds
+/// stay on the event loop of their connection, which saves two changes of thread:
 ///
 /// - Those of a follower to its leader. If they arrive together, they also share a log entry and a
 ///   write to the socket.
-/// - One short write at a time, unless requests are waiting. That covers a quiet cluster, and
-///   leaves any backlog to the queue, away from the loops that also serve Raft.
+/// - One short write at a time. That covers a quiet cluster, and keeps any backlog away from the
+///   loops that also serve Raft.
 ///
 /// Threading: thread-safe.
 public final class ForwardedRequestHandler {
@@ -59,15 +53,8 @@ public final class ForwardedRequestHandler {
   /// Room for the fields that a forwarding agent adds to the head of a request.
   private static final int ORIGIN_BYTES = 8 << 10;
 
-  /// The requests that may be queued on the event loops. Further ones are queued fairly by caller.
-  private static final int MAX_QUEUED = 16;
+  private static final int SHORT_WRITE_BYTES = 16 << 10;
 
-  /// So many bytes of a body take about as long as a short request.
-  private static final int BYTES_PER_SLOT = 16 << 10;
-
-  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-
-  private final FairQueue fairQueue;
   private final MemoryBudget input;
   private final long maxHeadBytes;
   private final Dispatcher api;
@@ -93,14 +80,8 @@ public final class ForwardedRequestHandler {
       Supplier<EventLoop> loops,
       Positions positions,
       ProcessResources resources,
-      Timers timers,
       AccessLog accessLog) {
     this.accessLog = accessLog;
-    fairQueue =
-        FairQueue.forWork(
-            MAX_QUEUED,
-            new QueueLimits(
-                resources.openRequests(), MAX_WAIT, timers, Overload.of("forwarded requests")));
     this.api = api;
     input = resources.input();
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
@@ -132,13 +113,17 @@ public final class ForwardedRequestHandler {
     if (ofConnection != null && request.origin().onlyLeader() && RpcPeer.current().server()) {
       return start(call, receive(request, ofConnection, gate));
     }
-    boolean isShortWrite = !request.method().equals("GET") && encoded.length() < BYTES_PER_SLOT;
-    if (ofConnection != null && isShortWrite && !fairQueue.isBusy() && bypass.tryAcquire()) {
+    boolean isShortWrite = !request.method().equals("GET") && encoded.length() < SHORT_WRITE_BYTES;
+    if (ofConnection != null && isShortWrite && bypass.tryAcquire()) {
       ForwardedExchange exchange = receive(request, ofConnection, gate);
       AsyncErrors.whenDone(exchange.answer(), (_, _) -> bypass.release());
       return start(call, exchange);
     }
-    return enqueue(call, receive(request, loops.get(), gate), encoded.length());
+    ForwardedExchange exchange = receive(request, loops.get(), gate);
+    executors
+        .computeIfAbsent(exchange.loop(), YieldingExecutor::new)
+        .execute(() -> handle(call, exchange));
+    return exchange.answer();
   }
 
   private ForwardedExchange receive(ForwardedRequest request, EventLoop loop, RequestGate gate) {
@@ -152,30 +137,6 @@ public final class ForwardedRequestHandler {
   private static CompletableFuture<Bytes> start(RequestHandler call, ForwardedExchange exchange) {
     exchange.loop().execute(() -> handle(call, exchange));
     return exchange.answer();
-  }
-
-  private CompletableFuture<Bytes> enqueue(
-      RequestHandler call, ForwardedExchange exchange, int bytes) {
-    Executor executor = executors.computeIfAbsent(exchange.loop(), YieldingExecutor::new);
-    AsyncErrors.whenDone(
-        fairQueue.run(
-            shareOf(exchange.request, call),
-            1 + bytes / BYTES_PER_SLOT,
-            bytes,
-            () -> CompletableFuture.runAsync(() -> handle(call, exchange), executor)),
-        (_, failure) -> {
-          if (failure != null) {
-            exchange.send(ApiErrors.response(failure));
-          }
-        });
-    return exchange.answer();
-  }
-
-  /// A request that has to wait counts for its token if this server knows it, so that it does not
-  /// wait for the other tokens of its agent.
-  private CallerId shareOf(ForwardedRequest request, RequestHandler call) {
-    CallerId address = request.origin().address(RpcPeer.current());
-    return fairQueue.isBusy() ? call.callerId(address) : address;
   }
 
   private void answer(InputStream from, OutputStream to) throws IOException {

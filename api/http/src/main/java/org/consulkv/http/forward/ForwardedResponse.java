@@ -1,10 +1,13 @@
 package org.consulkv.http.forward;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.ReplyHeader;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.log.TermPosition;
 
 /// The response to a forwarded request.
@@ -25,6 +28,8 @@ public record ForwardedResponse(
     Optional<ReplyHeader> header,
     Optional<TermPosition> position,
     boolean isRefused) {
+  private static final String OVERLOADED = "X-Consul-Error-Kind: " + ErrorKind.OVERLOADED.text();
+
   static ForwardedResponse refused(TermPosition next) {
     return new ForwardedResponse(
         200, Bytes.EMPTY, Bytes.EMPTY, 0, false, Optional.empty(), Optional.of(next), true);
@@ -54,6 +59,15 @@ public record ForwardedResponse(
     return sent.applied() != 0
         ? sent
         : sent.at(position.map(TermPosition::term).orElse(0L), applied);
+  }
+
+  /// Whether it reports an [OverloadException]. Other errors of that kind name no time to retry.
+  boolean isOverload() {
+    if (status != 429 && status != 503) {
+      return false;
+    }
+    String text = new String(lines.shared(), StandardCharsets.ISO_8859_1);
+    return text.contains(OVERLOADED) && text.contains("Retry-After:");
   }
 
   Bytes encoded() {

@@ -21,6 +21,7 @@ import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
@@ -46,10 +47,13 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Destination;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.log.WriteAttempt;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.state.acl.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +130,29 @@ public final class RequestForwarder implements Forwarder {
   }
 
   @Override
+  public @Nullable RuntimeException refusalOnArrival(ApiRequest request) {
+    if (!request.isWrite() || request.placement() != Placement.LEADER) {
+      return null;
+    }
+    Gateway gateway = request.api().gateway();
+    AdmissionQueue queue =
+        router.leads() ? gateway.admission().writes() : router.forwarding().writes();
+    WriteAttempt attempt = request.exchange().attempt();
+    if (!queue.isOverloaded()
+        || (!request.datacenter().isEmpty() && router.isRemote(request.datacenter()))
+        || (attempt != null && attempt.isInquiry())
+        || request.priority() != Priority.ORDINARY) {
+      return null;
+    }
+    CallerId caller = RequestBudget.knownCallerId(request);
+    RuntimeException refusal = queue.refusalOnArrival(caller);
+    if (refusal != null) {
+      gateway.countRefusedWrite(caller);
+    }
+    return refusal;
+  }
+
+  @Override
   public CompletableFuture<@Nullable WriteAttempt> beginWrite() {
     return retryable.begin();
   }
@@ -188,6 +215,16 @@ public final class RequestForwarder implements Forwarder {
     @Override
     public long sinceNanos() {
       return blocks() ? router.nanos() : request.startNanos();
+    }
+
+    @Override
+    public boolean isOrdinary() {
+      return request.priority() == Priority.ORDINARY && !needsStream;
+    }
+
+    @Override
+    public long bodyBytes() {
+      return request.bodyBytes();
     }
 
     @Override
@@ -341,6 +378,7 @@ public final class RequestForwarder implements Forwarder {
       return new Answer(
           header.isLeaderless(),
           (isRead() && !request.query().has("index")) || response.status() >= 500,
+          response.isOverload(),
           () -> deliver(response, header, attempt));
     }
 

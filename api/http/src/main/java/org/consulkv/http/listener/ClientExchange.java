@@ -123,13 +123,13 @@ final class ClientExchange implements Exchange {
 
   @Override
   public boolean hasClientLeft() {
-    return connection.hasClientLeft();
+    return connection.hasClientLeft() || SocketTransport.hasPeerClosed(connection.socket());
   }
 
   @Override
   public void onClientLeft(Runnable action) {
     onClientLeft = action;
-    if (hasClientLeft()) {
+    if (connection.hasClientLeft()) {
       clientLeft();
     }
   }

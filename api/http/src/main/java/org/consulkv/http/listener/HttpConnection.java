@@ -43,7 +43,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   /// Whether the connection is closing: further requests are ignored.
   private boolean ending;
 
-  private boolean inputEnded;
+  /// Volatile for [#hasClientLeft], which admission control asks on any thread.
+  private volatile boolean inputEnded;
 
   HttpConnection(
       HttpListener listener,

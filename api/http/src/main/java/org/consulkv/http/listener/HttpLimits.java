@@ -91,6 +91,11 @@ public final class HttpLimits {
   /// Size of the queue of connections that were not accepted yet (`listen` backlog).
   public static final int BACKLOG = 4096;
 
+  /// The same under overload. A long queue would hold only connections whose clients give up before
+  /// they are accepted, and each of these comes back with a new one. This one is accepted in time
+  /// even by a busy loop, so its clients get an answer and keep their connections.
+  static final int OVERLOAD_BACKLOG = 128;
+
   /// Connections that are accepted in one round of an event loop. It is more than one address may
   /// open by default, so that no client waits many rounds of a busy loop behind them.
   static final int ACCEPTS = 256;

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.api.HttpConfig;
@@ -65,6 +67,7 @@ public final class HttpListener implements AutoCloseable {
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionCount = new AtomicInteger();
   private final Semaphore lingeringRefusals = new Semaphore(HttpLimits.MAX_LINGERING_REFUSALS);
+  private final AtomicBoolean hasShortBacklog = new AtomicBoolean();
   private final SocketTransport transport;
   private final EventLoopGroup loops;
   private final List<Channel> bound = new ArrayList<>();
@@ -152,6 +155,27 @@ public final class HttpListener implements AutoCloseable {
   /// connections stay open.
   public void connectionsPerClient(int limit) {
     maxConnectionsPerClient = limit;
+  }
+
+  /// Shortens the queue of new connections while the agent is overloaded.
+  public void setOverloaded(boolean isOverloaded) {
+    if (hasShortBacklog.getAndSet(isOverloaded) == isOverloaded) {
+      return;
+    }
+    int backlog = isOverloaded ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.BACKLOG;
+    for (Channel listening : bound) {
+      if (listening.isActive()) { // on its loop, so that the descriptor is not closed meanwhile
+        listening.eventLoop().execute(() -> setBacklog(listening, backlog));
+      }
+    }
+  }
+
+  private static void setBacklog(Channel listening, int backlog) {
+    try {
+      SocketTransport.setBacklog(listening, backlog);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot change the backlog of " + listening.localAddress(), e);
+    }
   }
 
   private void bind(ListenAddress address, boolean secure) throws IOException {

@@ -14,6 +14,7 @@ import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.OverloadException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,16 +83,18 @@ public final class ApiErrors {
   /// | `OVERLOADED`, `STORAGE`, `REFUSED` | none                   | unknown | unknown |
   /// | a result was lost, or a bug        | unknown                | unknown | unknown |
   ///
-  /// An endpoint tests its preconditions before its first change. These include a leader, because
-  /// the gateway repeats an action that has found none. The kinds of the second row also occur in
-  /// the middle of work: in a write to the data directory, a change of the keyring or a restore. If
-  /// the transport has reported one, it may stand for a bug of the other agent.
+  /// An endpoint tests its preconditions before its first change. These include its admission, and
+  /// a leader, because the gateway repeats an action that has found none. The kinds of the second
+  /// row also occur in the middle of work: in a write to the data directory, a change of the
+  /// keyring or a restore. If the transport has reported one, it may stand for a bug of the other
+  /// agent.
   static Effect effect(ApiException error, Progress progress) {
     boolean isHarmless =
         switch (error.kind()) {
           case UNKNOWN_OUTCOME, UNREACHABLE, INTERNAL -> false;
           case OVERLOADED, STORAGE, REFUSED ->
-              progress != Progress.STARTED && !(error.getCause() instanceof RpcException);
+              error instanceof OverloadException
+                  || (progress != Progress.STARTED && !(error.getCause() instanceof RpcException));
           case BAD_REQUEST,
               FORBIDDEN,
               NOT_FOUND,
@@ -124,7 +127,7 @@ public final class ApiErrors {
     boolean lacksServer = error.kind() == ErrorKind.REFUSED && RpcErrors.isOutage(error);
     reply.error(lacksServer ? ErrorKind.NO_SERVER : error.reportedKind(), effect(error, progress));
     // Limits count per second, and a caller's share is free again when its own requests have ended.
-    if (error.kind() == ErrorKind.TOO_MANY_REQUESTS) {
+    if (error.kind() == ErrorKind.TOO_MANY_REQUESTS || error instanceof OverloadException) {
       reply.header(Headers.RETRY_AFTER, 1);
     }
   }

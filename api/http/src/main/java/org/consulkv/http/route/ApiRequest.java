@@ -33,6 +33,7 @@ import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.log.NoOutcomeException;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplayedException;
@@ -82,6 +83,7 @@ public final class ApiRequest implements Admission {
   private @Nullable Envelope envelope;
 
   private boolean usesToken;
+  private @Nullable Priority priority;
 
   /// As of the last authentication; null before the first.
   private @Nullable Caller caller;
@@ -315,6 +317,7 @@ public final class ApiRequest implements Admission {
                 checksToken ? this::passGuard : _ -> {}),
             origin == null ? Envelope.Sender.CLIENT : origin.sender(api.config().datacenter()),
             api.target().in(datacenter()),
+            priority(),
             deadline(),
             attempt,
             new Envelope.Records(audit(), exchange().trace(), charge),
@@ -330,6 +333,18 @@ public final class ApiRequest implements Admission {
 
   private Charge charge() {
     return route.charge(required(), isWrite());
+  }
+
+  public Priority priority() {
+    if (priority == null) {
+      priority = streamRequest == null ? route.priority(this) : Priority.ADMITTED;
+    }
+    return priority;
+  }
+
+  @Override
+  public long bodyBytes() {
+    return exchange().bodyLength();
   }
 
   @Override

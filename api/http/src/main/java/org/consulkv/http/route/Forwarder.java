@@ -12,6 +12,10 @@ public interface Forwarder {
   /// Whether this agent knows a server of a datacenter.
   boolean knows(String datacenter);
 
+  /// Returns the error for a write that its queue on this agent would refuse at once, and counts it
+  /// as refused; otherwise null. In a storm that is most requests, so they skip all later steps.
+  @Nullable RuntimeException refusalOnArrival(ApiRequest request);
+
   /// As [RetryableWrites#begin].
   CompletableFuture<@Nullable WriteAttempt> beginWrite();
 

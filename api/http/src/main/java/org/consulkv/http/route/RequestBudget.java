@@ -1,5 +1,7 @@
 package org.consulkv.http.route;
 
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.limits.caller.CallerId;
@@ -170,6 +172,19 @@ public final class RequestBudget {
                   : " See https://www.consul.io/docs/agent/options.html#" + limitName + "."));
     }
     return body;
+  }
+
+  /// Whether the start of the body contains one of these ASCII texts, without decoding it.
+  public static boolean mentions(ApiRequest request, int withinBytes, List<String> texts) {
+    byte[] body = request.exchange().body();
+    String start =
+        new String(body, 0, Math.min(body.length, withinBytes), StandardCharsets.ISO_8859_1);
+    for (String text : texts) {
+      if (start.contains(text)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Reserves the memory for decoding a body, until the response is sent.

@@ -104,7 +104,7 @@ public record RequestOrigin(
     if (!peer.server()) {
       return CallerId.ofAddress(peer.ip());
     }
-    boolean local = client.isEmpty() || client.startsWith("127.") || client.equals("::1");
+    boolean local = client.isEmpty() || client.equals("127.0.0.1") || client.equals("::1");
     if (hops <= 1 && !local) {
       return CallerId.ofAddress(client);
     }

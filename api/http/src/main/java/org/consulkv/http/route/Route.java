@@ -5,10 +5,14 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.schema.Schema;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.gateway.Charge;
+import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.Metrics.Sample;
@@ -103,6 +107,7 @@ public final class Route {
   private final List<Method> methods = new ArrayList<>();
   private String allow = "OPTIONS";
   private @Nullable SampleMetric timer;
+  private Function<ApiRequest, Priority> priority = _ -> Priority.ORDINARY;
 
   /// @param template a path, or a prefix and the variable that follows it: `/v1/kv/{key}`
   public Route(String template) {
@@ -313,8 +318,33 @@ public final class Route {
     return traits.contains(trait);
   }
 
-  /// Whether requests use the second share of their caller until they have become an operation, so
-  /// that they do not wait behind its backlog.
+  /// Names the requests whose operation may have priority. Agents forward them without a wait, and
+  /// a server parses them even under overload. All others may be refused unseen.
+  ///
+  /// @param test must be cheap; it gets the parameters and the undecoded body
+  public Route mayHavePriority(Predicate<ApiRequest> test) {
+    priority = request -> test.test(request) ? Priority.OF_OPERATION : Priority.ORDINARY;
+    return this;
+  }
+
+  /// Gives priority to the writes with which an operator can end an overload.
+  public Route withPriorityForWrites() {
+    priority = request -> request.isWrite() ? Priority.HIGH : Priority.ORDINARY;
+    return this;
+  }
+
+  public Priority priority(ApiRequest request) {
+    if (isEssential()) {
+      return Priority.HIGH;
+    }
+    // The time of these says nothing about the load, so they take no permit before their operation.
+    return has(Trait.LONG_RUNNING) || has(Trait.STREAMS_BODY)
+        ? Priority.OF_OPERATION
+        : priority.apply(request);
+  }
+
+  /// Whether requests have priority, and use the memory of their caller's
+  /// [reserve][CallerId#reserve].
   public boolean isEssential() {
     return has(Trait.FOR_OPERATORS) || has(Trait.HEARTBEAT);
   }

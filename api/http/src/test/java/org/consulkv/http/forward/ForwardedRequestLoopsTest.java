@@ -29,7 +29,6 @@ import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.telemetry.log.RequestLog;
-import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +60,6 @@ class ForwardedRequestLoopsTest {
             http::next,
             TestNetwork.positionsOfAClientAgent(),
             ProcessResources.system(),
-            new VirtualTime(),
             new AccessLog(RequestLog.NO_WARNINGS))
         .addTo(methods, 1 << 20);
     var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -27,8 +27,8 @@ public record CallerId(Kind kind, String name) {
     return new CallerId(Kind.TOKEN, accessor);
   }
 
-  /// Returns the caller's second share, for heartbeats, sessions and the operator's requests. They
-  /// do not wait behind its other requests, and a flood of them takes only this share.
+  /// Returns the caller's second share of memory, for heartbeats and the operator's requests. Its
+  /// other requests cannot use that up, and a flood of these takes only this share.
   public CallerId reserve() {
     return kind == Kind.SYSTEM ? this : new CallerId(kind, name + " (reserve)");
   }

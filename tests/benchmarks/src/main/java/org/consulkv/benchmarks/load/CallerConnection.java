@@ -52,7 +52,11 @@ abstract class CallerConnection {
       super(selector, SocketChannel.open(StandardProtocolFamily.INET));
       channel = (SocketChannel) key.channel();
       try {
-        channel.setOption(StandardSocketOptions.TCP_NODELAY, true).bind(source).connect(target);
+        channel
+            .setOption(StandardSocketOptions.SO_REUSEADDR, true)
+            .setOption(StandardSocketOptions.TCP_NODELAY, true)
+            .bind(source)
+            .connect(target);
       } catch (IOException e) {
         channel.close();
         throw e;

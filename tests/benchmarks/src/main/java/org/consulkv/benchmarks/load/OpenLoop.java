@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class OpenLoop implements AutoCloseable {
   private static final int ADDRESSES = 400;
   private static final int ATTEMPTS = 4;
+
+  /// Below the ports that the kernel assigns.
+  private static final int FIRST_PORT = 22_000;
+
+  private static final int PORTS = 10_000;
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long RETRY_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
   private static final int PATIENT_CLIENTS = 64;
@@ -39,7 +44,8 @@ final class OpenLoop implements AutoCloseable {
   private final Selector selector = Selector.open();
   private final ByteBuffer scratch = ByteBuffer.allocateDirect(1 << 16);
   private final Target target;
-  private final List<InetSocketAddress> sources = new ArrayList<>();
+  private final List<InetAddress> sources = new ArrayList<>();
+  private final int[] nextPorts = new int[ADDRESSES];
 
   /// By source address and agent.
   private final List<Deque<Slot>> idle = new ArrayList<>();
@@ -84,7 +90,7 @@ final class OpenLoop implements AutoCloseable {
     this.log = log;
     for (int i = 0; i < ADDRESSES; i++) {
       byte[] address = {127, 1, (byte) (i / 200), (byte) (1 + i % 200)};
-      sources.add(new InetSocketAddress(InetAddress.getByAddress(address), 0));
+      sources.add(InetAddress.getByAddress(address));
       target.agents().forEach(_ -> idle.add(new ArrayDeque<>()));
     }
   }
@@ -152,7 +158,7 @@ final class OpenLoop implements AutoCloseable {
     if (slot == null) {
       try {
         var connection =
-            target.opener().open(selector, sources.get(source), target.agents().get(agent));
+            target.opener().open(selector, nextSource(source), target.agents().get(agent));
         slot = new Slot(connection, pool);
         connection.key.attach(slot);
       } catch (IOException e) {
@@ -170,6 +176,11 @@ final class OpenLoop implements AutoCloseable {
     } catch (IOException e) {
       end(slot, StormLog.BROKEN);
     }
+  }
+
+  /// Chooses the port itself, because the kernel's search for a free one takes up to milliseconds.
+  private InetSocketAddress nextSource(int source) {
+    return new InetSocketAddress(sources.get(source), FIRST_PORT + nextPorts[source]++ % PORTS);
   }
 
   private void poll() throws IOException {

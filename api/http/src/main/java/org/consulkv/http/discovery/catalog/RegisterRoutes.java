@@ -1,9 +1,11 @@
 package org.consulkv.http.discovery.catalog;
 
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -23,6 +25,8 @@ public record RegisterRoutes(String datacenter) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/catalog/register")
+        .mayHavePriority(
+            request -> RequestBudget.mentions(request, 16 << 10, List.of("critical\"")))
         .with(Route.Trait.RETRYABLE)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
         .describe(
@@ -31,6 +35,7 @@ public record RegisterRoutes(String datacenter) {
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
         .at("/v1/catalog/deregister")
+        .mayHavePriority(_ -> true)
         .with(Route.Trait.RETRYABLE)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
         .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)

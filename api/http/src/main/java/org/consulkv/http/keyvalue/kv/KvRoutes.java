@@ -91,6 +91,7 @@ public final class KvRoutes {
             routes
                 .preferred("/v1/kv/{key}")
                 .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED, Route.Trait.RETRYABLE)
+                .mayHavePriority(KvRoutes::mayConcernLock)
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",
@@ -291,6 +292,12 @@ public final class KvRoutes {
       throw ApiRequest.badRequest("Missing key name");
     }
     return new Key(request.rest());
+  }
+
+  /// The first read of a holder that watches its lock has no index yet, but is consistent.
+  private static boolean mayConcernLock(ApiRequest request) {
+    return !request.query().isEmpty()
+        && request.query().has(request.isWrite() ? Parameter.RELEASE : Parameter.CONSISTENT);
   }
 
   private static void put(ApiRequest request) {

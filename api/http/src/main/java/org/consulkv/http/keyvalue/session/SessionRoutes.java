@@ -30,6 +30,7 @@ public record SessionRoutes(ReadHandler reading) {
                 .documentsBody(ApiType.SESSION),
             routes
                 .at("/v1/session/destroy/{id}")
+                .mayHavePriority(_ -> true)
                 .with(Route.Trait.RETRYABLE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy)
                 .describe("destroySession", "End a session", ApiType.BOOL),

@@ -1,6 +1,7 @@
 package org.consulkv.http.keyvalue.txn;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.consulkv.http.keyvalue.kv.BindingReader;
 import org.consulkv.http.keyvalue.kv.KvParameters;
@@ -10,6 +11,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -32,6 +34,12 @@ import org.consulkv.telemetry.metrics.Metrics.Sample;
 public final class TxnRoutes {
   /// The index of a read-only transaction does not belong to a key, so clients cannot block on it.
   private static final long NO_INDEX = 1;
+
+  /// The verbs and kinds of the parts that `TxnOperations.Run.hasPriority` may accept.
+  private static final List<String> PRIORITY_WORDS =
+      List.of("check-session\"", "unlock\"", "Node\"", "Service\"", "Check\"");
+
+  private static final int FIRST_PART_BYTES = 384;
 
   private final ReadHandler reading;
 
@@ -59,11 +67,17 @@ public final class TxnRoutes {
     routes
         .at("/v1/txn")
         .with(Route.Trait.RETRYABLE)
+        .mayHavePriority(TxnRoutes::mayHavePriority)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
         .takes(Parameter.DETAILS, Parameter.MESSAGE, Parameter.STALE, Parameter.CONSISTENT)
         .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))
         .documentsStatus(409);
+  }
+
+  /// Only the first part is looked at, because a storm of transactions must be cheap to refuse.
+  private static boolean mayHavePriority(ApiRequest request) {
+    return RequestBudget.mentions(request, FIRST_PART_BYTES, PRIORITY_WORDS);
   }
 
   private void put(ApiRequest request) {

@@ -53,6 +53,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .documentsBody(ApiType.TOKEN);
     routes
         .at("/v1/acl/token/{id}")
+        .withPriorityForWrites()
         .onBlockingGet(ACL_READ, this::read)
         .describe("readToken", "Read a token by its accessor", ApiType.TOKEN)
         .takes(Parameter.EXPANDED)

@@ -64,6 +64,7 @@ record PolicyRoutes(ReadHandler reading) {
     List.of(
             routes
                 .at("/v1/acl/policy/{id}")
+                .withPriorityForWrites()
                 .onBlockingGet(ACL_READ, this::policy)
                 .describe("readPolicy", "Read a policy", ApiType.POLICY)
                 .on("PUT", Guard.ACL_WRITE, writePolicy)

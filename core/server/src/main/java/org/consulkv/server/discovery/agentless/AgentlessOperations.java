@@ -52,6 +52,12 @@ public final class AgentlessOperations {
 
   /// The instance with an id, those of a service, or all if both are empty.
   public record Instances(String id, String name) implements Read<List<Instance>> {
+    /// As for [Existing], if it asks for one instance.
+    @Override
+    public boolean hasPriority(Context context) {
+      return !id.isEmpty();
+    }
+
     public static final Instances ALL = new Instances("", "");
 
     private static final ResultFilter<List<Instance>> READABLE =
@@ -106,6 +112,12 @@ public final class AgentlessOperations {
   /// The readable ones among the instances with these ids. An agent asks for those of which it has
   /// a local copy.
   public record Existing(List<String> ids) implements Read<List<Service>> {
+    /// It decides where a heartbeat or a deregistration goes.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     public static final int MAX_IDS = 64;
 
     @Override
@@ -141,6 +153,11 @@ public final class AgentlessOperations {
   ///   time, it succeeds without a change, as if it had come first
   public record Deregister(String serviceId, String checkId, long registrant, Duration age)
       implements RetryableAction.WithoutResult {
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     @Override
     public void validate() {
       RecentRegistrations.validate(age);

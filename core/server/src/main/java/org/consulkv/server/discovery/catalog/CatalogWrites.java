@@ -17,10 +17,24 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.radix.WatchSet;
 
 /// The only way for clients and agents to register and deregister.
 public final class CatalogWrites {
   private CatalogWrites() {}
+
+  /// Whether a write would make a check critical that is not.
+  public static boolean isBadNews(Context context, String node, Check check) {
+    return check.status().equals(Check.CRITICAL)
+        && context
+            .snapshot()
+            .first(CatalogTables.CHECK_ID, new NodeScopedId(node, check.id()), WatchSet.NONE)
+            .filter(stored -> !stored.status().equals(Check.CRITICAL))
+            .isPresent();
+  }
 
   static void requireApplied(Outcome outcome) {
     if (outcome instanceof Outcome.Failed failed) {
@@ -34,6 +48,15 @@ public final class CatalogWrites {
   ///   [CommandProposer#automatic]
   public record Change(CatalogCommand request, boolean automatic)
       implements RetryableAction.WithoutResult {
+    /// A deregistration and a failed check must get through, or a dead instance stays listed.
+    @Override
+    public boolean hasPriority(Context context) {
+      return automatic
+          || !(request instanceof Register register)
+          || register.checks().stream()
+              .anyMatch(check -> isBadNews(context, register.node().name(), check));
+    }
+
     @Override
     public void validate() {
       if (request instanceof Register register) {

@@ -85,6 +85,11 @@ public final class Maintenance {
   public record Switch(String node, String serviceId, boolean enable, String reason)
       implements RetryableAction.WithoutResult {
     @Override
+    public boolean hasPriority(Context context) {
+      return enable;
+    }
+
+    @Override
     public void requireSuccess(Outcome outcome) {
       CatalogWrites.requireApplied(outcome);
     }

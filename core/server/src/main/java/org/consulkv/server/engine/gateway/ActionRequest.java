@@ -2,11 +2,15 @@ package org.consulkv.server.engine.gateway;
 
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -44,15 +48,26 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     // policy would delay heartbeats.
     boolean leavesExecutor =
         history.has(History.Event.WAITED) && history.barrier() != null && !action.isQuery();
+    requireRoom(context);
     CompletableFuture<R> outcome =
         leavesExecutor && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
                 .thenComposeAsync(
                     it -> envelope.trace().call(() -> action.run(it)), context.mayBlock())
             : envelope.trace().call(() -> runNow(context, history));
+    countPriorityWrite(context, outcome);
+    // Only these wait for nothing but the log. Others may wait for an identity provider, an upload
+    // or another datacenter, and would keep their permit from requests that could run.
+    boolean keepsPermit = action instanceof RetryableAction<?> && !action.isQuery();
+    if (!keepsPermit) {
+      end(action.isQuery() ? Ending.SERVED : Ending.UNMEASURED);
+    }
     AsyncErrors.whenDone(
         outcome,
         (value, failure) -> {
+          if (keepsPermit) {
+            end(failure == null ? Ending.SERVED : Ending.UNMEASURED);
+          }
           counters().addBusySince(startNanos);
           envelope.trace().enter(Phase.EXECUTION);
           if (failure == null) {
@@ -62,6 +77,33 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
             failed(pass(history, context.caller().id()), AsyncErrors.cause(failure));
           }
         });
+  }
+
+  /// Whether the action adds a command to the log without ever having had a permit.
+  private boolean isPriorityWrite() {
+    return action.isOneWrite()
+        && envelope.priority() != Priority.ADMITTED
+        && !envelope.ticket().isAdmitted();
+  }
+
+  private void requireRoom(Context context) {
+    if (isPriorityWrite()) {
+      Account pending = gateway.admission().priorityWrites();
+      CallerId caller = context.caller().id();
+      if (!pending.tryReserve(caller, 1)) {
+        throw OverloadException.REFUSAL.of(pending.usedBytes(caller) > 1);
+      }
+      pending.release(caller, 1); // the action may still throw
+    }
+  }
+
+  private void countPriorityWrite(Context context, CompletableFuture<R> outcome) {
+    if (isPriorityWrite()) {
+      Account pending = gateway.admission().priorityWrites();
+      CallerId caller = context.caller().id();
+      pending.add(caller, 1);
+      AsyncErrors.whenDone(outcome, (_, _) -> pending.release(caller, 1));
+    }
   }
 
   /// Completes with the result that an earlier attempt has had, or fails with its error as a

@@ -16,6 +16,11 @@ public interface Admission {
     return false;
   }
 
+  /// The length of the request's body, which is in memory while it waits.
+  default long bodyBytes() {
+    return 0;
+  }
+
   /// Translates the request into operations and runs them, or answers it if it concerns only this
   /// agent. If it throws a denial, it may be called again with a refreshed token, so it must check
   /// permissions before it has an effect.

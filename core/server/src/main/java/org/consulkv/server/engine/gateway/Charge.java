@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: used by one stage of its request at a time.
 public final class Charge {
+  final Ticket ticket = new Ticket();
   private final boolean isWrite;
   private final boolean isCountedElsewhere;
 
@@ -45,6 +46,10 @@ public final class Charge {
   /// the caller, and uses nothing of the limit of its token.
   public Charge countedElsewhere() {
     return new Charge(limitName, isWrite, true);
+  }
+
+  boolean isCountedElsewhere() {
+    return isCountedElsewhere;
   }
 
   /// @throws ApiException if the request exceeds the limit of the server

@@ -10,8 +10,8 @@ import org.consulkv.ports.rpc.RpcClient;
 ///
 /// @param nanos on this agent's clock; empty if the caller is a client, which does not say
 /// @param hasCallerLeft whether the caller has gone early, as far as this agent knows; called on
-///   the executor of the request. Each agent on the way passes that on: it cancels the call of a
-///   read, and abandons that of a write, which is still executed and answered. A client that has
+///   any thread. Each agent on the way passes that on: it cancels the call of a read, and abandons
+///   that of a write, which is dropped only if it still waits for its admission. A client that has
 ///   only closed its half of a connection counts as gone, because TCP shows no difference
 public record Deadline(OptionalLong nanos, BooleanSupplier hasCallerLeft) {
   public static final Deadline NONE = new Deadline(OptionalLong.empty(), () -> false);
@@ -28,6 +28,11 @@ public record Deadline(OptionalLong nanos, BooleanSupplier hasCallerLeft) {
 
   public boolean hasPassed(long nowNanos) {
     return nanos.isPresent() && nanos.getAsLong() - nowNanos <= 0;
+  }
+
+  /// Whether nobody waits for the answer any more.
+  public boolean isOver(long nowNanos) {
+    return hasPassed(nowNanos) || hasCallerLeft.getAsBoolean();
   }
 
   /// The shorter of a timeout and the time that is left; never zero, which would mean no deadline.

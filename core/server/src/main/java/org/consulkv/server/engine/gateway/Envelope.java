@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// **What a request is**, apart from its operations: who sends it, where it should run, and how
-/// long its caller waits. The front end creates it, and no stage changes it. What the gateway
-/// learns, it returns: the caller in an [Admitted], and the freshness with the result.
+/// **What a request is**, apart from its operations: who sends it, where it should run, its
+/// priority, and how long its caller waits. The front end creates it, and no stage changes it. What
+/// the gateway learns, it returns: the caller in an [Admitted], and the freshness with the result.
 ///
 /// The same envelope may be admitted again, and is charged to the limits only once.
 ///
@@ -29,6 +29,7 @@ public record Envelope(
     Credentials credentials,
     Sender sender,
     Target target,
+    Priority priority,
     Deadline deadline,
     @Nullable WriteAttempt attempt,
     Records records,
@@ -127,13 +128,21 @@ public record Envelope(
   /// For a further request of a caller that is authenticated.
   public static Envelope of(Caller caller, Executor executor) {
     var credentials = new Credentials("", caller.id(), caller, _ -> {});
-    return of(credentials, Sender.PAST_BARRIER, caller.audit(), executor);
+    return of(credentials, Sender.PAST_BARRIER, caller.audit(), executor).with(Priority.ADMITTED);
   }
 
   private static Envelope of(
       Credentials credentials, Sender sender, AuditTrail audit, Executor executor) {
     var records = new Records(audit, RequestTrace.NONE, Charge.exempt());
-    return new Envelope(credentials, sender, Target.HERE, Deadline.NONE, null, records, executor);
+    return new Envelope(
+        credentials,
+        sender,
+        Target.HERE,
+        Priority.OF_OPERATION,
+        Deadline.NONE,
+        null,
+        records,
+        executor);
   }
 
   /// For the agent's own work, which has all permissions. After a wait, it continues on whichever
@@ -143,19 +152,23 @@ public record Envelope(
   }
 
   public Envelope with(Credentials other) {
-    return new Envelope(other, sender, target, deadline, attempt, records, executor);
+    return new Envelope(other, sender, target, priority, deadline, attempt, records, executor);
   }
 
   public Envelope with(Sender other) {
-    return new Envelope(credentials, other, target, deadline, attempt, records, executor);
+    return new Envelope(credentials, other, target, priority, deadline, attempt, records, executor);
   }
 
   public Envelope with(Target other) {
-    return new Envelope(credentials, sender, other, deadline, attempt, records, executor);
+    return new Envelope(credentials, sender, other, priority, deadline, attempt, records, executor);
+  }
+
+  public Envelope with(Priority other) {
+    return new Envelope(credentials, sender, target, other, deadline, attempt, records, executor);
   }
 
   public Envelope with(Records other) {
-    return new Envelope(credentials, sender, target, deadline, attempt, other, executor);
+    return new Envelope(credentials, sender, target, priority, deadline, attempt, other, executor);
   }
 
   public Envelope with(Charge other) {
@@ -163,7 +176,7 @@ public record Envelope(
   }
 
   public Envelope attempting(@Nullable WriteAttempt other) {
-    return new Envelope(credentials, sender, target, deadline, other, records, executor);
+    return new Envelope(credentials, sender, target, priority, deadline, other, records, executor);
   }
 
   public Envelope auditedBy(AuditTrail trail) {
@@ -189,6 +202,17 @@ public record Envelope(
 
   RequestTrace trace() {
     return records.trace();
+  }
+
+  Ticket ticket() {
+    return records.charge().ticket;
+  }
+
+  /// Whether it may still be queued and refused. An inquiry is about a request that was admitted.
+  boolean needsAdmission() {
+    return (priority == Priority.ORDINARY || priority == Priority.OF_OPERATION)
+        && !isInquiry()
+        && !records.charge().isCountedElsewhere();
   }
 
   boolean isForwardable() {

@@ -7,10 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.load.AdmissionControl;
+import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -34,14 +38,19 @@ import org.jspecify.annotations.Nullable;
 /// check (ADR 0229). There are two steps:
 ///
 /// ```
-/// admit(envelope)            audit, limit, route, authenticate
-/// run(admitted, operation)   route, validate, authorize, barrier, run or wait, filter
+/// admit(envelope)            audit, limit, route, authenticate, queue
+/// run(admitted, operation)   route, validate, authorize, barrier, queue, run or wait, filter
 /// ```
 ///
 /// The first step does not need the body, so a request that another agent answers is forwarded
 /// unparsed. A front end parses the request between the two steps, and may run several operations
 /// for it. One that has its operation already calls `execute` or `read`, which take both steps. A
 /// client agent runs no operations.
+///
+/// **Overload.** A request passes one of the two queues of [AdmissionControl]: the first if it is
+/// an [ordinary][Priority#ORDINARY] write, so that it is refused unparsed. One with priority passes
+/// neither. A query waits for the barrier first, or an election would hold the permits that stale
+/// reads need.
 ///
 /// **Every step ends** with a result or a failure. If another agent must answer, the failure is a
 /// [Redirect], and the front end's retry loop takes over.
@@ -157,6 +166,7 @@ public final class Gateway {
   /// Routes and authenticates a request again after work of its front end, such as the decoding of
   /// a large body. If the work fails, so does the request.
   public void admitAfter(CompletableFuture<?> work, Admitted before, Admission admission) {
+    before.envelope().ticket().resume();
     new Pass(this, before.envelope(), admission, before.history, before.caller().id())
         .repeatAfter(work);
   }
@@ -265,6 +275,7 @@ public final class Gateway {
   /// forwarded, gets no such refresh, so its token is loaded first.
   void start(Envelope envelope, Admission admission, History history) {
     if (admission instanceof Request request && request.cancelled) {
+      envelope.ticket().end(Ending.UNMEASURED, envelope.executor());
       return;
     }
     Envelope.Credentials credentials = envelope.credentials();
@@ -288,13 +299,40 @@ public final class Gateway {
       Caller caller = credentials.authenticate(tokens, envelope.audit());
       id = caller.id();
       credentials.guard().accept(caller);
-      admission.admitted(new Admitted(envelope, caller, history));
+      var admitted = new Admitted(envelope, caller, history);
+      if (admission instanceof Request) {
+        admission.admitted(admitted);
+      } else if (!isOrdinaryWrite(envelope, admission)
+          || envelope.ticket().tryEnter(admission().writes(), id)) {
+        callFrontEnd(admission, admitted);
+      } else {
+        new Pass(this, envelope, admission, history, id).repeatAfterTurn(admission().writes());
+      }
     } catch (RuntimeException failure) {
       new Pass(this, envelope, admission, history, id).recover(failure);
     }
   }
 
+  /// Whether a request needs its permit before it is parsed. Any other gets it with its operation.
+  private static boolean isOrdinaryWrite(Envelope envelope, Admission admission) {
+    return envelope.priority() == Priority.ORDINARY
+        && admission.placement() == Placement.LEADER
+        && envelope.needsAdmission()
+        && !envelope.ticket().isAdmitted();
+  }
+
+  private static void callFrontEnd(Admission admission, Admitted admitted) {
+    Envelope envelope = admitted.envelope();
+    envelope.ticket().beginFrontEnd();
+    try {
+      admission.admitted(admitted);
+    } finally {
+      envelope.ticket().endFrontEnd(envelope.executor());
+    }
+  }
+
   static void redirect(Envelope envelope, Admission admission, Redirect redirect) {
+    envelope.ticket().end(Ending.UNMEASURED, envelope.executor());
     envelope.trace().enter(Phase.FORWARDING);
     admission.fail(redirect);
   }
@@ -302,6 +340,7 @@ public final class Gateway {
   /// Runs the second step, or restarts the request if its token has changed. The front end may have
   /// waited since the admission.
   private void run(Admitted admitted, Request request) {
+    request.envelope.ticket().resume();
     if (admitted.caller().isCurrent()) {
       runOperation(request, admitted.caller(), admitted.history.inherited());
     } else {
@@ -369,11 +408,30 @@ public final class Gateway {
       }
       Invariant.check(history.barrier() != null || !operation.isQuery(), "skipped the barrier");
       routing.requireReplicated(operation, context);
+      AdmissionQueue queue = operation.isQuery() ? admission().reads() : admission().writes();
+      if (request.mustWait(queue, context)) {
+        request.pass(history, caller.id()).repeatAfterTurn(queue);
+        return;
+      }
       envelope.trace().enter(Phase.EXECUTION);
       request.execute(context, history);
     } catch (RuntimeException failure) {
       request.pass(history, caller.id()).recover(failure);
     }
+  }
+
+  /// Counts a write for its caller that a front end has refused for a queue, before [#admit].
+  public void countRefusedWrite(CallerId caller) {
+    if (meter != null) {
+      CallerLoad.Counters counters = meter.load().of(caller);
+      counters.countRequest(true);
+      counters.countRefusal();
+    }
+  }
+
+  /// The queues of this server.
+  public AdmissionControl admission() {
+    return Objects.requireNonNull(meter, "a client agent runs no operations").admission();
   }
 
   /// An attempt has no effect except through a tagged command, so any other action is refused.

@@ -5,14 +5,19 @@ import static org.consulkv.server.engine.gateway.History.Event.WAITED;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -85,6 +90,7 @@ record Pass(
   /// Repeats the request after the reservation that blocked it has ended. Reports any other failure
   /// to the front end.
   void waitOrFail(RuntimeException failure) {
+    envelope.ticket().end(Ending.UNMEASURED, envelope.executor());
     Reservation reservation = envelope.isInquiry() ? null : ReservationWait.causeOf(failure);
     if (reservation != null) {
       repeatAfter(ReservationWait.start(reservation, gateway.engine().timers()));
@@ -129,6 +135,13 @@ record Pass(
 
   void repeatAfter(CompletableFuture<?> wait) {
     after(wait, Phase.QUEUE, with(history.with(WAITED))::repeat);
+  }
+
+  /// Repeats the request with a permit, or fails it with an [OverloadException].
+  void repeatAfterTurn(AdmissionQueue queue) {
+    Clock clock = gateway.engine().clock();
+    BooleanSupplier isAbandoned = () -> envelope.deadline().isOver(clock.nanos());
+    repeatAfter(envelope.ticket().await(queue, caller, admission.bodyBytes(), isAbandoned));
   }
 
   void repeat() {

@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.BlockingQueries;
@@ -19,6 +20,7 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.blocking.Waiter;
+import org.consulkv.server.engine.load.AdmissionControl;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -43,6 +45,9 @@ final class ReadRequest<T, R> extends Request {
   private final Read<T> read;
   private final ResultEncoder<T, R> encoder;
   private final Reader<R> reader;
+
+  /// Set when the read has turned out to be too long for an event loop.
+  private boolean isLong;
 
   ReadRequest(
       Gateway gateway,
@@ -83,10 +88,16 @@ final class ReadRequest<T, R> extends Request {
     Freshness freshness = Objects.requireNonNull(history.barrier());
     boolean blocks = options.blocks() && !history.has(ANSWERS_NOW) && continuesHere();
     Indexed<R> result =
-        blocks ? null : QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
+        blocks || isLong ? null : QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
     if (result != null) {
+      end(Ending.SERVED);
       reader.answer(result, freshness);
+    } else if (!blocks && mustWaitAsLong(context)) {
+      pass(history, context.caller().id()).repeatAfterTurn(gateway.admission().longReads());
     } else {
+      if (blocks) {
+        end(Ending.SERVED);
+      }
       var wait = new Wait<>(this, context.caller(), freshness, blocks, reservedIndex != 0);
       BlockingQueries queries = engine.blocking();
       long bytes = options.queryBytes();
@@ -97,6 +108,20 @@ final class ReadRequest<T, R> extends Request {
           this);
     }
     counters().addBusySince(startNanos);
+  }
+
+  /// Exchanges the permit for one of long reads, so that these do not take those of short ones.
+  /// That is no reason to refuse a request that has made a change.
+  private boolean mustWaitAsLong(Context context) {
+    Ticket ticket = envelope.ticket();
+    AdmissionControl queues = gateway.admission();
+    if (!ticket.isAdmittedBy(queues.reads())) {
+      return false;
+    }
+    isLong = true;
+    ticket.leave(envelope.executor());
+    return !ticket.tryEnter(queues.longReads(), context.caller().id())
+        && !read.hasPriority(context);
   }
 
   private Indexed<R> evaluate(BlockingQuery<R> query, QueryLength length) {
@@ -141,6 +166,9 @@ final class ReadRequest<T, R> extends Request {
     private final long startNanos;
     private boolean isCounted;
 
+    /// Null for a blocking query, which waits without a permit.
+    private final @Nullable Ticket ticket;
+
     /// @param isReserved whether the result may have to wait for a reservation
     Wait(
         ReadRequest<?, R> request,
@@ -150,6 +178,7 @@ final class ReadRequest<T, R> extends Request {
         boolean isReserved) {
       counters = request.counters();
       this.blocks = blocks;
+      ticket = blocks ? null : request.envelope.ticket();
       startNanos = counters.nowNanos();
       maxLeaderless = request.options.toleratedSilence();
       endsStaleWait = request.envelope.sender().endsStaleWait();
@@ -199,7 +228,15 @@ final class ReadRequest<T, R> extends Request {
     }
 
     /// Returns true for the one caller that ends the wait.
-    private synchronized boolean end() {
+    private boolean end() {
+      boolean first = endOnce();
+      if (first && ticket != null) {
+        ticket.end(Ending.SERVED, executor);
+      }
+      return first;
+    }
+
+    private synchronized boolean endOnce() {
       if (timer != null) {
         timer.cancel(false);
       }

@@ -1,6 +1,8 @@
 package org.consulkv.server.engine.gateway;
 
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
@@ -33,6 +35,18 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
   /// The options for the read barrier.
   QueryOptions barrierOptions() {
     return options;
+  }
+
+  /// Takes a permit if the request needs one. Returns true if it has to wait for that.
+  final boolean mustWait(AdmissionQueue queue, Context context) {
+    return envelope.needsAdmission()
+        && !envelope.ticket().isAdmitted()
+        && !envelope.ticket().tryEnter(queue, context.caller().id())
+        && !operation().hasPriority(context);
+  }
+
+  final void end(Ending how) {
+    envelope.ticket().end(how, envelope.executor());
   }
 
   /// The last stage: runs the operation, and passes its result to the front end.

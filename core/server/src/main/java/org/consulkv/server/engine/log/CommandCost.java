@@ -87,10 +87,7 @@ final class CommandCost {
 
   /// Returns the share in which a caller's command waits. Only a cheap one gets the server's.
   static CallerId share(Command command, int cost, CallerId caller) {
-    if (cost < COSTLY && isStaged(command)) {
-      return CallerId.SYSTEM;
-    }
-    return isEssential(command) ? caller.reserve() : caller;
+    return cost < COSTLY && isStaged(command) ? CallerId.SYSTEM : caller;
   }
 
   /// Whether the command belongs to the one sync that is being staged. That has had its turn, and
@@ -102,17 +99,6 @@ final class CommandCost {
       case AuthorizedCommand authorized -> isStaged(authorized.command());
       default -> false;
     };
-  }
-
-  /// Whether the command keeps sessions or checks alive, or is one with which an operator ends an
-  /// overload. It then uses the reserve of its caller.
-  static boolean isEssential(Command command) {
-    return command instanceof SessionCommand
-        || command instanceof AclCommand
-        || command instanceof ExtendedKvCommand.Renew
-        || command instanceof AgentlessCommand.Report
-        || command instanceof ExtendedKvCommand.Report
-        || (command instanceof AuthorizedCommand authorized && isEssential(authorized.command()));
   }
 
   private static long of(KvCommand command, StateView state) {

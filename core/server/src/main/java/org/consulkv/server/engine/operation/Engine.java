@@ -126,6 +126,10 @@ public final class Engine {
     return blocking;
   }
 
+  public Clock clock() {
+    return clock;
+  }
+
   public Timers timers() {
     return timers;
   }

@@ -48,6 +48,13 @@ public sealed interface Operation permits Read, Action {
     return false;
   }
 
+  /// Whether the operation runs at once while a server is overloaded, and even if its caller has
+  /// gone. Beyond the essential ones, that is for bad news, for a write that gives something up,
+  /// and for a holder's wait on its lock. Its HTTP route must not call it ordinary then.
+  default boolean hasPriority(Context context) {
+    return isEssential(context);
+  }
+
   /// The objects that the request concerns, as `kind:name` for the audit log, without values and
   /// secrets. Empty if the path of the HTTP request names them.
   default List<String> resources() {

@@ -24,6 +24,7 @@ import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// The operations that read keys. [KvListPage] and [KvChanges] have files of their own.
 public final class KvReads {
@@ -55,6 +56,15 @@ public final class KvReads {
       implements OfKey<Optional<KvEntry>>, ViewRead<KvEntry, Optional<KvEntry>> {
     public Get(Key key) {
       this(key, false);
+    }
+
+    /// The holder of a lock watches its key, and Consul's client gives the lock up after an error.
+    @Override
+    public boolean hasPriority(Context context) {
+      return KvQueries.get(context.snapshot(), WatchSet.NONE, key)
+          .value()
+          .filter(entry -> entry.session().isPresent())
+          .isPresent();
     }
 
     @Override
@@ -162,6 +172,14 @@ public final class KvReads {
         ResultFilter.each(
             (caller, entry) -> caller.allows(Resource.KEY, Access.READ, entry.key().encoded()),
             Resource.KEY);
+
+    /// As for [Get]: the holders of a semaphore watch the prefix of its key `.lock`.
+    @Override
+    public boolean hasPriority(Context context) {
+      String folder = prefix.toString();
+      Key holders = Key.of(folder + (folder.endsWith("/") ? "" : "/") + ".lock");
+      return KvQueries.get(context.snapshot(), WatchSet.NONE, holders).value().isPresent();
+    }
 
     @Override
     public Permission permission(Context context) {

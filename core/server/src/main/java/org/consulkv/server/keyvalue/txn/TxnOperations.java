@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.operation.RetryableAction;
@@ -15,6 +16,7 @@ import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
@@ -48,6 +50,29 @@ public final class TxnOperations {
           && op.verb() == KvVerb.CHECK_SESSION
           && (parts.size() == 1 || (parts.size() == 2 && readsHolders(parts.getLast(), op)))
           && KvWrites.isHeldBy(context, op.key(), op.session());
+    }
+
+    @Override
+    public boolean hasPriority(Context context) {
+      return isEssential(context)
+          || transaction.operations().stream().anyMatch(part -> isLoss(part, context));
+    }
+
+    /// Whether a part gives something up, or is bad news.
+    private static boolean isLoss(TxnOp part, Context context) {
+      return switch (part) {
+        case TxnOp.KvOp op ->
+            op.verb() == KvVerb.UNLOCK && KvWrites.isHeldBy(context, op.key(), op.session());
+        case TxnOp.NodeOp op -> deletes(op.verb());
+        case TxnOp.ServiceOp op -> deletes(op.verb());
+        case TxnOp.CheckOp op ->
+            deletes(op.verb()) || CatalogWrites.isBadNews(context, op.check().node(), op.check());
+        default -> false;
+      };
+    }
+
+    private static boolean deletes(CatalogVerb verb) {
+      return verb == CatalogVerb.DELETE || verb == CatalogVerb.DELETE_CAS;
     }
 
     /// A semaphore has the keys `PREFIX/SESSION` and `PREFIX/.lock`.

@@ -105,7 +105,8 @@ class RemovalOperationsTest {
             ProcessResources.system(),
             limiter,
             new Capabilities().provide(Removals.class, removals));
-    var meter = new CallerMeter(RequestLimit.NONE, server.load(), limiter);
+    var meter =
+        new CallerMeter(RequestLimit.NONE, server.load(), limiter, server.gateway().admission());
     return Gateway.ofServer("dc1", "", server.tokens(), meter, engine)
         .execute(Envelope.of(caller, Runnable::run), action)
         .join();

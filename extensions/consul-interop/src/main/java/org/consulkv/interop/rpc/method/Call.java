@@ -41,6 +41,7 @@ import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -102,11 +103,7 @@ final class Call extends CallRequest implements Admission {
     if (isLong()) {
       failWith(CallWorkers.PROCESS.start(address(), () -> attempt(this::begin)));
     } else {
-
-      failWith(
-          methods.fairQueue.run(
-              method.isEssential() ? address().reserve() : address(),
-              () -> CompletableFuture.runAsync(() -> attempt(this::begin), loop)));
+      loop.execute(() -> attempt(this::begin));
     }
     return running;
   }
@@ -142,6 +139,7 @@ final class Call extends CallRequest implements Admission {
         Envelope.of(secret(), address(), loop)
             .with(new Envelope.Records(trail, trace, charge))
             .with(new Envelope.Target(datacenter(), agent().router()::knows, false))
+            .with(method.isEssential() ? Priority.HIGH : Priority.OF_OPERATION)
             .with(new Envelope.Sender(true, 0, methods.endsStaleWait))
             .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
             .guardedBy(this::requireRoom);

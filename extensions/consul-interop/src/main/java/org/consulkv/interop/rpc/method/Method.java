@@ -131,7 +131,7 @@ final class Method {
     return this;
   }
 
-  /// Whether calls use the second share of their caller until they have become an operation.
+  /// Whether calls have priority, whatever their operation is.
   boolean isEssential() {
     return isHeartbeat || isForOperators();
   }

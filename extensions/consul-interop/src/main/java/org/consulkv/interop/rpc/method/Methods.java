@@ -12,7 +12,6 @@ import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.interop.rpc.method.Method.Translation;
 import org.consulkv.interop.takeover.ConsulCalls.ConsulCall;
-import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
@@ -23,7 +22,6 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.WaitTimes;
-import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.ReplicaStatus;
@@ -36,12 +34,6 @@ import org.consulkv.telemetry.metrics.Metrics;
 ///
 /// Threading: the table is built by one thread, and then only read.
 final class Methods {
-  /// The calls that may be queued on the loops. Further ones are queued fairly by agent.
-  private static final int MAX_QUEUED = 64;
-
-  private static final int MAX_WAITING = 32_768;
-  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-
   final Agent agent;
   final Server server;
   final String datacenter;
@@ -51,11 +43,6 @@ final class Methods {
   /// Consul's agents report an error if all servers end a stale blocking query. So it stays while
   /// too few servers are alive for a leader.
   final Predicate<Duration> endsStaleWait;
-
-  final FairQueue fairQueue =
-      FairQueue.forWork(
-          MAX_QUEUED,
-          FairQueue.QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("calls of Consul's agents")));
 
   private final Function<RpcPeer, ConsulRelease> releases;
   private final Map<String, Method> table = new HashMap<>();

@@ -1,0 +1,135 @@
+package org.consulkv.server.engine.gateway;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
+/// The way of one request through [AdmissionControl]. The request waits in a queue at most once, so
+/// it is never refused after one of its operations has run.
+///
+/// The gateway releases the permit by itself, so that no front end can forget it. It does so when
+/// the request is neither in its front end's [Admission#admitted], which may start one operation
+/// after another, nor in a stage or a wait of the gateway.
+///
+/// **On an event loop the release is a task.** A short read ends before the loop looks at the next
+/// connection, so its permit would always be free, and the backlog would stay in the sockets. This
+/// way the permits count the requests of one round of the loop, and their time is that of the
+/// round.
+///
+/// Threading: guarded by its own monitor, because an action may end on a thread of the log.
+import org.consulkv.limits.overload.AdmissionQueue.Permit;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
+import org.jspecify.annotations.Nullable;
+
+final class Ticket {
+  private @Nullable Permit permit;
+  private Ending ending = Ending.UNMEASURED;
+
+  /// The last queue that has admitted the request.
+  private @Nullable AdmissionQueue admittedBy;
+
+  private boolean hasWaited;
+  private boolean isInGateway;
+  private byte frontEndCalls;
+
+  synchronized boolean isAdmitted() {
+    return admittedBy != null;
+  }
+
+  synchronized boolean isAdmittedBy(AdmissionQueue queue) {
+    return queue.equals(admittedBy);
+  }
+
+  /// Takes a permit if the request need not wait.
+  boolean tryEnter(AdmissionQueue queue, CallerId caller) {
+    Permit free = queue.tryAcquire(caller);
+    if (free != null) {
+      hold(queue, free, false);
+    }
+    return free != null;
+  }
+
+  /// Completes when the request has a permit.
+  ///
+  /// @param bytes of its body; a long one is counted as input already
+  CompletableFuture<?> await(
+      AdmissionQueue queue, CallerId caller, long bytes, BooleanSupplier isAbandoned) {
+    return queue
+        .acquire(caller, Math.min(bytes, MemoryBudget.SMALL_BYTES), isAbandoned)
+        .thenAccept(granted -> hold(queue, granted, true));
+  }
+
+  private synchronized void hold(AdmissionQueue queue, Permit granted, boolean afterWait) {
+    Invariant.check(permit == null, "a request has two permits");
+    permit = granted;
+    admittedBy = queue;
+    hasWaited = afterWait;
+    isInGateway = true;
+  }
+
+  /// Notes that the gateway continues the request, and will call [#end].
+  synchronized void resume() {
+    isInGateway = true;
+  }
+
+  synchronized void beginFrontEnd() {
+    frontEndCalls++;
+    isInGateway = false;
+  }
+
+  void endFrontEnd(Executor executor) {
+    synchronized (this) {
+      frontEndCalls--;
+    }
+    release(executor, false);
+  }
+
+  /// Notes that an operation has ended, or that the request has failed or is sent elsewhere.
+  void end(Ending how, Executor executor) {
+    synchronized (this) {
+      isInGateway = false;
+      ending = how;
+    }
+    release(executor, false);
+  }
+
+  /// Gives up the permit although the request continues, before it enters another queue.
+  void leave(Executor executor) {
+    release(executor, true);
+  }
+
+  private void release(Executor executor, boolean inAnyCase) {
+    Permit held;
+    Ending how;
+    boolean isBacklog;
+    synchronized (this) {
+      held = permit;
+      if (held == null || (!inAnyCase && (isInGateway || frontEndCalls > 0))) {
+        return;
+      }
+      permit = null;
+      how = inAnyCase ? Ending.SERVED : ending;
+      isBacklog = hasWaited;
+    }
+    try {
+      if (!(executor instanceof ScheduledExecutorService loop)) {
+        held.release(how);
+      } else if (isBacklog) {
+        // Netty would run executed tasks, and so the whole backlog, before it polls its sockets.
+        var _ =
+            loop.schedule(AsyncErrors.reporting(() -> held.release(how)), 0, TimeUnit.NANOSECONDS);
+      } else {
+        loop.execute(() -> held.release(how));
+      }
+    } catch (RejectedExecutionException _) {
+      held.release(how); // the listener has stopped
+    }
+  }
+}
