@@ -1,6 +1,12 @@
 package org.consulkv.rpc;
 
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
 /// An event loop on which neither sockets nor tasks can starve the other.
 ///
 /// With Netty's default, a steady flow of tasks from other threads would make clients wait a second
@@ -9,12 +15,6 @@ import io.netty.channel.IoEventLoopGroup;
 /// [#MIN_TASK_NANOS].
 ///
 /// Threading: as Netty's loop.
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-
 final class BalancedEventLoop extends SingleThreadIoEventLoop {
   private static final long MIN_TASK_NANOS = Duration.ofMillis(10).toNanos();
 

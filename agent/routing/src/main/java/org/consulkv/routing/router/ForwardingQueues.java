@@ -10,16 +10,16 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Trait;
-/// Admits the ordinary requests that this agent forwards within its datacenter (ADR 0900). It sends
-/// only as many at a time as the servers answer soon and do not refuse. The rest of an overload is
-/// refused here, and costs the servers nothing.
-///
-/// Threading: thread-safe.
 import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.load.AdmissionControl;
 import org.jspecify.annotations.Nullable;
 
+/// Admits the ordinary requests that this agent forwards within its datacenter (ADR 0900). It sends
+/// only as many at a time as the servers answer soon and do not refuse. The rest of an overload is
+/// refused here, and costs the servers nothing.
+///
+/// Threading: thread-safe.
 public record ForwardingQueues(AdmissionQueue writes, AdmissionQueue reads) {
   /// A call includes the wait in the server's own queue.
   private static final AdmissionQueue.Tuning TUNING =

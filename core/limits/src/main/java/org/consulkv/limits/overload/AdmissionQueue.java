@@ -20,6 +20,10 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.Invariant;
+import org.consulkv.ports.Timers;
+import org.jspecify.annotations.Nullable;
+
 /// Admits requests of one kind, so that an overload ends when its cause ends (ADR 0900).
 ///
 /// **The problem.** Callers time out and retry. A server that works through its backlog in order
@@ -36,8 +40,7 @@ import org.consulkv.ports.Clock;
 /// | --- | --- | --- |
 /// | next request of a caller | its oldest | its newest |
 /// | longest wait | [#MAX_WAIT] | [OverloadDetector#TARGET] |
-/// | length | as memory permits | the limit; beyond it, the caller that is last in turn is refused
-// |
+/// | length | as memory permits | the limit; the caller that is last in turn is refused |
 ///
 /// A request whose caller has gone does not start in either state.
 ///
@@ -56,10 +59,6 @@ import org.consulkv.ports.Clock;
 /// Threading: thread-safe; guarded by its own monitor, which is not held while futures complete.
 /// They complete on the thread that has released a permit, or on that of the timers, so their
 /// callbacks must not block.
-import org.consulkv.ports.Invariant;
-import org.consulkv.ports.Timers;
-import org.jspecify.annotations.Nullable;
-
 public final class AdmissionQueue {
   /// Ends a wait that is no overload, as behind a stalled disk.
   static final Duration MAX_WAIT = Duration.ofSeconds(30);

@@ -10,6 +10,11 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.overload.AdmissionQueue.Ending;
+import org.consulkv.limits.overload.AdmissionQueue.Permit;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
+import org.jspecify.annotations.Nullable;
+
 /// The way of one request through [AdmissionControl]. The request waits in a queue at most once, so
 /// it is never refused after one of its operations has run.
 ///
@@ -23,11 +28,6 @@ import org.consulkv.limits.overload.AdmissionQueue.Ending;
 /// round.
 ///
 /// Threading: guarded by its own monitor, because an action may end on a thread of the log.
-import org.consulkv.limits.overload.AdmissionQueue.Permit;
-import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Invariant;
-import org.jspecify.annotations.Nullable;
-
 final class Ticket {
   private @Nullable Permit permit;
   private Ending ending = Ending.UNMEASURED;

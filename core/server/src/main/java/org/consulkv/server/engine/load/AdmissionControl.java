@@ -6,6 +6,9 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.error.OverloadException;
+
 /// The classes of requests that a server executes, each with its own bound, so that a flood of one
 /// does not starve the others (ADR 0900).
 ///
@@ -15,9 +18,6 @@ import org.consulkv.ports.Clock;
 /// @param reads held from after the read barrier until the event loop has finished its round
 /// @param longReads held until a read that is too long for an event loop has its result
 /// @param priorityWrites the writes with priority whose commands are not applied yet
-import org.consulkv.ports.Timers;
-import org.consulkv.server.engine.error.OverloadException;
-
 public record AdmissionControl(
     AdmissionQueue writes, AdmissionQueue reads, AdmissionQueue longReads, Account priorityWrites) {
   /// Long enough for full batches in the log, and far below the timeouts of callers.
