@@ -8,6 +8,10 @@ import org.consulkv.ports.ServerCondition.Cause;
 
 /// Derives from measurements whether a server is slow, stalled or full (ADR 0610).
 ///
+/// Load is no fault of a server: another leader would get the same requests, and a follower that
+/// forwards its reads would add them to the leader's. So an apply thread counts only if it makes no
+/// progress at all, and garbage collection only if the heap is too small for the live objects.
+///
 /// Threading: confined to its owner.
 final class DegradationDetector {
   static final long HUNG_MILLIS = 2_000;
@@ -42,8 +46,15 @@ final class DegradationDetector {
   ///
   /// @param stepMillis time since the last round
   /// @param blockedMillis duration of the running write or sync
+  /// @param isHeapFull whether live objects fill at least half of the heap; only measured while
+  ///   garbage collection takes most of the time
   /// @param failure a full or failing disk; otherwise healthy
-  record Reading(long stepMillis, long blockedMillis, DelayMeter delays, ServerCondition failure) {}
+  record Reading(
+      long stepMillis,
+      long blockedMillis,
+      DelayMeter delays,
+      boolean isHeapFull,
+      ServerCondition failure) {}
 
   /// Returns the condition after this round.
   ServerCondition step(Reading reading, Electorate electorate) {
@@ -83,7 +94,7 @@ final class DegradationDetector {
       return new ServerCondition(
           Cause.STUCK_APPLY, "no committed entry was applied for " + STUCK_MILLIS / 1000 + " s");
     }
-    if (own.collectionPercent() >= COLLECTION_PERCENT) {
+    if (own.collectionPercent() >= COLLECTION_PERCENT && reading.isHeapFull()) {
       return new ServerCondition(
           Cause.LOW_MEMORY,
           "garbage collection takes " + own.collectionPercent() + " % of the time");

@@ -285,15 +285,20 @@ public final class HealthMonitor implements LogHealth, AutoCloseable {
         Math.max(
             logMillis,
             probeStall.sample(supervisor.probe().isRunning(), probed.count(), stepMillis));
+    var heap = new SystemHeap();
     var delays =
         new DelayMeter(
             Math.max(blockedMillis, probed.millis()),
             applyMillis,
-            collections.sample(tickMillis, new SystemHeap().totalPauses().toMillis()));
+            collections.sample(tickMillis, heap.totalPauses().toMillis()));
+    boolean isHeapFull =
+        delays.collectionPercent() >= DegradationDetector.COLLECTION_PERCENT
+            && heap.liveBytes() >= heap.maxBytes() / 2;
     return new DegradationDetector.Reading(
         stepMillis,
         blockedMillis,
         delays,
+        isHeapFull,
         probed.failure().isHealthy() ? supervisor.failure() : probed.failure());
   }
 

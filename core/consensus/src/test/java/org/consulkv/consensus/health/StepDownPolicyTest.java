@@ -31,6 +31,7 @@ class StepDownPolicyTest {
   private final List<Long> handovers = new ArrayList<>();
   private ServerCondition condition = ServerCondition.HEALTHY;
   private ServerCondition failure = ServerCondition.HEALTHY;
+  private boolean isHeapFull = true;
   private long now;
 
   @Test
@@ -102,6 +103,30 @@ class StepDownPolicyTest {
   }
 
   @Test
+  void staysIfItCollectsOnlyTheGarbageOfItsRequests() {
+    isHeapFull = false;
+    run(60_000, () -> new DelayMeter(2, 0, 90));
+    assertThat(condition).isEqualTo(ServerCondition.HEALTHY);
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void staysWhileItAppliesALongBacklogSlowly() {
+    var apply = new StallTimer();
+    run(60_000, () -> new DelayMeter(2, apply.sample(true, now / 4_000, STEP), 0));
+    assertThat(condition).isEqualTo(ServerCondition.HEALTHY);
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void givesWayIfItsDiskIsSlowAlsoWhileItIsOverloaded() {
+    isHeapFull = false;
+    run(5_000, () -> new DelayMeter(SLOW.diskMillis(), 3_000, 90));
+    assertThat(condition.cause()).isEqualTo(Cause.SLOW_DISK);
+    assertThat(handovers).hasSize(1);
+  }
+
+  @Test
   void oneLongCollectionIsNoDegradation() {
     var meter = new CollectionMeter();
     run(30_000, () -> new DelayMeter(2, 0, meter.sample(now, Math.clamp(now - 10_000, 0, 4_000))));
@@ -127,7 +152,8 @@ class StepDownPolicyTest {
       var electorate = new Electorate(VOTERS, others);
       condition =
           detector.step(
-              new DegradationDetector.Reading(STEP, own.diskMillis(), own, failure), electorate);
+              new DegradationDetector.Reading(STEP, own.diskMillis(), own, isHeapFull, failure),
+              electorate);
       succession
           .step(STEP, true, detector.symptom(), report(own), electorate)
           .ifPresent(_ -> handovers.add(now));

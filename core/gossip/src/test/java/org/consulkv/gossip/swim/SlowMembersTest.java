@@ -31,6 +31,18 @@ class SlowMembersTest {
     assertThat(pool.deaths).isEmpty();
   }
 
+  /// As an overloaded server. The others may declare it dead, because it answers too late.
+  @SeededTest(runs = 10)
+  void declaresNoOtherMemberDeadWhileItAloneIsStarved(Gen gen) {
+    var pool = SwimTest.settled(gen, MEMBERS);
+    Host starved = gen.oneOf(pool.hosts);
+
+    pool.pauseRepeatedly(starved, ofSeconds(gen.oneOf(List.of(1, 4, 20))), ofMillis(100));
+    pool.run(ofMinutes(3));
+
+    assertThat(pool.deaths).allMatch(starved.name::equals);
+  }
+
   @SeededTest(runs = 10)
   void detectsACrashWhileAllAreStarved(Gen gen) {
     var pool = SwimTest.settled(gen, MEMBERS);
