@@ -36,9 +36,12 @@ class PausedExpiryTest {
       put(server, "/v1/agent/service/register?agentless", SERVICE);
       String session =
           lock(server, "{\"Node\":\"_agentless\",\"ServiceChecks\":[{\"ID\":\"service:web\"}]}");
+      // Waiting heartbeats may win the race with the timers by luck. This instance has none.
+      put(server, "/v1/agent/service/register?agentless", SERVICE.replace("web", "late"));
 
       renewThroughPause(server, "/v1/agent/check/pass/service:web?agentless", 12);
 
+      assertThat(get(server, "/v1/health/checks/late?details")).doesNotContain("critical");
       assertThat(get(server, "/v1/health/checks/web?details")).doesNotContain("critical");
       assertThat(get(server, "/v1/kv/lock")).contains(session);
       awaitRelease(server, session);
