@@ -26,6 +26,9 @@ class PausedExpiryTest {
   private static final String SERVICE =
       "{\"Name\":\"web\",\"Check\":{\"TTL\":\"10s\",\"Status\":\"passing\"}}";
 
+  /// Sends no heartbeat during the pause. Those that wait may win the race with the timers by luck.
+  private static final String LATE_SERVICE = SERVICE.replace("web", "late");
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
@@ -36,8 +39,7 @@ class PausedExpiryTest {
       put(server, "/v1/agent/service/register?agentless", SERVICE);
       String session =
           lock(server, "{\"Node\":\"_agentless\",\"ServiceChecks\":[{\"ID\":\"service:web\"}]}");
-      // Waiting heartbeats may win the race with the timers by luck. This instance has none.
-      put(server, "/v1/agent/service/register?agentless", SERVICE.replace("web", "late"));
+      put(server, "/v1/agent/service/register?agentless", LATE_SERVICE);
 
       renewThroughPause(server, "/v1/agent/check/pass/service:web?agentless", 12);
 
@@ -72,9 +74,11 @@ class PausedExpiryTest {
       put(agent, "/v1/agent/service/register", SERVICE);
       String session =
           lock(agent, "{\"NodeChecks\":[],\"ServiceChecks\":[{\"ID\":\"service:web\"}]}");
+      put(agent, "/v1/agent/service/register", LATE_SERVICE);
 
       renewThroughPause(agent, "/v1/agent/check/pass/service:web", 12);
 
+      assertThat(get(agent, "/v1/agent/checks")).doesNotContain("critical");
       assertThat(get(agent, "/v1/health/checks/web?details")).doesNotContain("critical");
       assertThat(get(agent, "/v1/kv/lock")).contains(session);
       awaitRelease(agent, session);

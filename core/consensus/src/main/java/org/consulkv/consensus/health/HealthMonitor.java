@@ -291,9 +291,10 @@ public final class HealthMonitor implements LogHealth, AutoCloseable {
             Math.max(blockedMillis, probed.millis()),
             applyMillis,
             collections.sample(tickMillis, heap.totalPauses().toMillis()));
+    // So much collection has made the heap grow as far as it can.
     boolean isHeapFull =
         delays.collectionPercent() >= DegradationDetector.COLLECTION_PERCENT
-            && heap.liveBytes() >= heap.maxBytes() / 2;
+            && heap.liveBytes() >= heap.sizeBytes() / 2;
     return new DegradationDetector.Reading(
         stepMillis,
         blockedMillis,
