@@ -11,6 +11,10 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLParameters;
 
 /// A socket of a caller of an [OpenLoop], with at most one request in flight. No method blocks.
 ///
@@ -74,8 +78,7 @@ abstract class CallerConnection {
         channel.write(bytes);
       }
       if (bytes.hasRemaining()) {
-        int length = unsent.remaining() + bytes.remaining();
-        unsent = ByteBuffer.allocate(length).put(unsent).put(bytes).flip();
+        unsent = join(unsent, bytes);
         key.interestOps(
             channel.isConnected()
                 ? SelectionKey.OP_READ | SelectionKey.OP_WRITE
@@ -103,6 +106,84 @@ abstract class CallerConnection {
     int received(ByteBuffer bytes) throws IOException {
       return response.feed(bytes) ? response.status() : PENDING;
     }
+  }
+
+  /// HTTP/1.1 over TLS. Like Go's client by default, it never resumes a session.
+  static final class Https extends Http {
+    private static final int RECORD_BYTES = 17 * 1024;
+
+    private final SSLEngine engine;
+    private final ByteBuffer output;
+    private ByteBuffer request = Http.NOTHING;
+    private ByteBuffer partialRecord = Http.NOTHING;
+
+    private Https(
+        SSLContext context,
+        ByteBuffer output,
+        Selector selector,
+        InetSocketAddress source,
+        InetSocketAddress target)
+        throws IOException {
+      super(selector, source, target);
+      this.output = output;
+      engine = context.createSSLEngine();
+      engine.setUseClientMode(true);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setNamedGroups(new String[] {"x25519"}); // one key for each handshake, not two
+      engine.setSSLParameters(parameters);
+    }
+
+    /// The connections share a buffer, so they must all be on one thread.
+    static Opener opener(SSLContext context) {
+      ByteBuffer output = ByteBuffer.allocate(2 * RECORD_BYTES);
+      return (selector, source, target) -> new Https(context, output, selector, source, target);
+    }
+
+    @Override
+    void send(ByteBuffer bytes) throws IOException {
+      request = bytes;
+      encrypt();
+      request = join(Http.NOTHING, bytes);
+    }
+
+    /// Sends what the handshake needs, or the request once that is complete.
+    private void encrypt() throws IOException {
+      SSLEngineResult result;
+      do {
+        for (Runnable task; (task = engine.getDelegatedTask()) != null; ) {
+          task.run();
+        }
+        result = engine.wrap(request, output.clear());
+        write(output.flip());
+      } while (result.bytesProduced() > 0);
+    }
+
+    @Override
+    int received(ByteBuffer bytes) throws IOException {
+      ByteBuffer input = partialRecord.hasRemaining() ? join(partialRecord, bytes) : bytes;
+      int status = PENDING;
+      while (input.hasRemaining()) {
+        SSLEngineResult result = engine.unwrap(input, output.clear());
+        if (result.bytesProduced() > 0) {
+          status = super.received(output.flip());
+        }
+        if (result.getStatus() != SSLEngineResult.Status.OK) {
+          break;
+        }
+        if (result.getHandshakeStatus() != SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING) {
+          encrypt();
+        }
+      }
+      partialRecord = join(Http.NOTHING, input);
+      return status;
+    }
+  }
+
+  private static ByteBuffer join(ByteBuffer first, ByteBuffer second) {
+    return ByteBuffer.allocate(first.remaining() + second.remaining())
+        .put(first)
+        .put(second)
+        .flip();
   }
 
   /// DNS over UDP. `REFUSED` counts as status 429, and any other error as 500.

@@ -124,6 +124,16 @@ final class Requests {
       return builder.build().toArray();
     }
 
+    /// Returns a copy that sends this token.
+    Numbered withToken(String secret) {
+      String text =
+          ISO_8859_1
+              .decode(with(0))
+              .toString()
+              .replace("\r\nHost:", "\r\nX-Consul-Token: " + secret + "\r\nHost:");
+      return new Numbered(bytes(text), text);
+    }
+
     /// Returns the request with this number; it must be sent before the next call.
     ByteBuffer with(long number) {
       for (int place : places) {

@@ -35,7 +35,7 @@ enum Security {
     }
   }
 
-  private static void createToken(ServerProcess server) throws IOException {
+  static void createToken(ServerProcess server) throws IOException {
     String rules = RULES.replace("\"", "\\\"").replace("\n", "\\n");
     String policy = "{\"Name\":\"bench\",\"Rules\":\"" + rules + "\"}";
     // A new cluster of Consul refuses policies for a moment.

@@ -61,6 +61,7 @@ final class ServerProcess implements AutoCloseable {
   private final InetSocketAddress dns;
   private final int serverPort;
   private final int lanPort;
+  private int httpsPort = -1;
   private Process process;
 
   private ServerProcess(
@@ -201,17 +202,19 @@ final class ServerProcess implements AutoCloseable {
     int port = ports.next();
     int dnsPort = ports.next();
     int serverPort = ports.next();
+    int httpsPort = server.contains("\"cert_file\"") ? ports.next() : -1;
     Path file = folder.resolve("agent.json");
     Files.writeString(
         file,
         String.format(
             Locale.ROOT,
             "{%s\"bind_addr\": \"127.0.0.1\", \"disable_update_check\": true,"
-                + " \"ports\": {\"http\": %d, \"dns\": %d, \"grpc\": -1,"
+                + " \"ports\": {\"http\": %d, \"https\": %d, \"dns\": %d, \"grpc\": -1,"
                 + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}%s}",
             server.replace("DATA", folder.resolve("data").toString())
                 + (server.contains("\"log_level\"") ? "" : "\"log_level\": \"warn\", "),
             port,
+            httpsPort,
             dnsPort,
             serverPort,
             lanPort,
@@ -225,7 +228,9 @@ final class ServerProcess implements AutoCloseable {
     if (server.isEmpty()) {
       arguments.add(1, "-dev");
     }
-    return new ServerProcess(consul, arguments, folder, port, dnsPort, serverPort, lanPort);
+    var agent = new ServerProcess(consul, arguments, folder, port, dnsPort, serverPort, lanPort);
+    agent.httpsPort = httpsPort;
+    return agent;
   }
 
   private static Process start(Path consul, List<String> arguments, Path folder)
@@ -253,6 +258,11 @@ final class ServerProcess implements AutoCloseable {
 
   InetSocketAddress http() {
     return http;
+  }
+
+  /// Only for an agent whose settings have a `cert_file`.
+  InetSocketAddress https() {
+    return new InetSocketAddress(http.getAddress(), httpsPort);
   }
 
   /// Address of the server as in `/v1/status/leader`.

@@ -4,6 +4,7 @@ import static org.consulkv.benchmarks.load.StormCluster.find;
 
 import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,9 +15,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 import org.consulkv.benchmarks.load.Workload.Setting;
 
@@ -42,6 +45,7 @@ record Storm(Load load, Variant variant) implements Scenario {
   enum Variant {
     PLAIN,
     CLIENT_AGENTS,
+    SECURE,
     FROZEN_LEADER
   }
 
@@ -52,6 +56,7 @@ record Storm(Load load, Variant variant) implements Scenario {
     rows.put("storm-reads", new Storm(Load.READS, Variant.PLAIN));
     rows.put("storm-dns", new Storm(Load.DNS, Variant.PLAIN));
     rows.put("storm-agents", new Storm(Load.TRANSACTIONS, Variant.CLIENT_AGENTS));
+    rows.put("storm-secure", new Storm(Load.TRANSACTIONS, Variant.SECURE));
     rows.put("storm-frozen-leader", new Storm(Load.TRANSACTIONS, Variant.FROZEN_LEADER));
     return rows;
   }
@@ -59,7 +64,11 @@ record Storm(Load load, Variant variant) implements Scenario {
   @Override
   public Map<String, Measurement> rows(Setting setting) throws IOException {
     try (var cluster = new StormCluster()) {
-      cluster.start(setting.consul(), variant == Variant.CLIENT_AGENTS ? 3 : 0);
+      cluster.start(
+          setting.consul(),
+          SmallCluster.SETTINGS,
+          variant == Variant.CLIENT_AGENTS ? 3 : 0,
+          variant == Variant.SECURE);
       try {
         return measure(cluster);
       } finally {
@@ -130,11 +139,19 @@ record Storm(Load load, Variant variant) implements Scenario {
     server.signal("CONT");
   }
 
-  private OpenLoop.Target target(StormCluster cluster) {
-    boolean dns = load == Load.DNS;
+  private OpenLoop.Target target(StormCluster cluster) throws IOException {
+    Function<ServerProcess, InetSocketAddress> address = ServerProcess::http;
+    CallerConnection.Opener opener = CallerConnection.Http::new;
+    if (load == Load.DNS) {
+      address = ServerProcess::dns;
+      opener = CallerConnection.Dns::new;
+    } else if (variant == Variant.SECURE) {
+      address = ServerProcess::https;
+      opener = CallerConnection.Https.opener(cluster.tlsContext());
+    }
     return new OpenLoop.Target(
-        cluster.entries().stream().map(agent -> dns ? agent.dns() : agent.http()).toList(),
-        dns ? CallerConnection.Dns::new : CallerConnection.Http::new,
+        cluster.entries().stream().map(address).toList(),
+        opener,
         requests(),
         !Boolean.getBoolean("reconnect"));
   }
@@ -160,11 +177,15 @@ record Storm(Load load, Variant variant) implements Scenario {
     };
   }
 
-  private static LongFunction<ByteBuffer> writes(
+  private LongFunction<ByteBuffer> writes(
       List<Requests.Numbered> usual, Requests.Numbered sampled) {
+    String secret = variant == Variant.SECURE ? Security.ACL.secret() : null;
+    List<Requests.Numbered> all =
+        Stream.concat(Stream.of(sampled), usual.stream())
+            .map(request -> secret == null ? request : request.withToken(secret))
+            .toList();
     return attempt ->
-        (StormLog.isSampled(attempt) ? sampled : usual.get((int) (attempt % usual.size())))
-            .with(attempt);
+        all.get(StormLog.isSampled(attempt) ? 0 : 1 + (int) (attempt % usual.size())).with(attempt);
   }
 
   private static LongFunction<ByteBuffer> always(ByteBuffer request) {
