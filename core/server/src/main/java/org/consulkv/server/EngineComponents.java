@@ -86,6 +86,7 @@ final class EngineComponents implements AutoCloseable {
     blockingQueries =
         new BlockingQueries(
             reads::snapshot,
+            clock,
             timers,
             resources.requestWorkers("query"),
             config.limits().parked(),

@@ -65,6 +65,11 @@ public final class ViewReads {
       return RequestTrace.NONE;
     }
 
+    /// As [Waiter#acceptsGzip].
+    default boolean acceptsGzip() {
+      return false;
+    }
+
     void answer(ViewAnswer<Indexed<R>> result);
 
     void fail(RuntimeException failure);
@@ -92,6 +97,7 @@ public final class ViewReads {
     blocking =
         new BlockingQueries(
             () -> Snapshot.withoutTables(evaluations.incrementAndGet()),
+            views.context().clock(),
             views.context().timers(),
             workers,
             MAX_WAITING,
@@ -422,6 +428,11 @@ public final class ViewReads {
       @Override
       public CallerId caller() {
         return receiver.caller();
+      }
+
+      @Override
+      public boolean acceptsGzip() {
+        return receiver.acceptsGzip();
       }
 
       @Override

@@ -322,7 +322,8 @@ final class ClientExchange implements Exchange {
     return head;
   }
 
-  boolean acceptsGzip() {
+  @Override
+  public boolean acceptsGzip() {
     return gzip;
   }
 

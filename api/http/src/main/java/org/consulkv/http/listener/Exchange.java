@@ -66,6 +66,11 @@ public interface Exchange {
 
   ByteBufAllocator allocator();
 
+  /// Whether this agent compresses the response. Thread-safe.
+  default boolean acceptsGzip() {
+    return false;
+  }
+
   /// The body; empty if it was longer than the handler's limit, and possibly when the connection
   /// closes. Compare its length with [#bodyLength] before using it.
   byte[] body();

@@ -76,6 +76,11 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
   }
 
   @Override
+  public boolean acceptsGzip() {
+    return exchange.acceptsGzip();
+  }
+
+  @Override
   public boolean waitsByDesign() {
     return false;
   }

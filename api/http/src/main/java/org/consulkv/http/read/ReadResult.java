@@ -83,6 +83,11 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   }
 
   @Override
+  public long responseBytes() {
+    return format.hasBody(value) ? expectedBytes() : 0;
+  }
+
+  @Override
   public void measured(long bytes, long mark) {
     valueBytes = bytes;
     stateMark = mark;

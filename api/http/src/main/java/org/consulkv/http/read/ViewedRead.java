@@ -129,6 +129,11 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   }
 
   @Override
+  public boolean acceptsGzip() {
+    return request.exchange().acceptsGzip();
+  }
+
+  @Override
   public RequestTrace trace() {
     return request.exchange().trace();
   }

@@ -24,10 +24,9 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 /// `docs/internals/benchmarks.md` describes the rows and the system properties.
 enum LargeWatchers implements Scenario {
   SERVICE("/v1/health/service/large?passing") {
-    private final LargeCatalog catalog = new LargeCatalog(100_000);
-
     @Override
     void fill(ServerProcess server) throws IOException {
+      var catalog = new LargeCatalog(100_000); // of which the first 2,000 are the large service
       LargeCatalog.sendAll(server, INSTANCES, node -> LargeCatalog.node(node, "passing"));
       LargeCatalog.sendAll(server, INSTANCES, instance -> catalog.instance(instance, 8080));
     }
@@ -96,18 +95,18 @@ enum LargeWatchers implements Scenario {
           };
       fill(leader);
       var changer = new Changer(cluster, leader);
-      try (var bystander = new Bystander(leader, List.of())) {
+      try (var writer = new Writer(leader)) {
         var _ = changer.run(warmUp);
-        var _ = bystander.next();
+        var _ = writer.take();
         var _ = changer.run(measured.dividedBy(3));
-        Histogram quiet = bystander.next().writes();
+        Histogram quiet = writer.take();
         try (var watchers = new WatcherLoop(watched, path)) {
           var _ = changer.run(warmUp.dividedBy(3));
-          var _ = bystander.next();
+          var _ = writer.take();
           ProcessUsage before = ProcessUsage.of(watched.pid());
           List<Event> changes = changer.run(measured);
           double cpuPercent = ProcessUsage.of(watched.pid()).percentOfCoreSince(before);
-          Histogram writes = bystander.next().writes();
+          Histogram writes = writer.take();
           Histogram lags = watchers.awaitLags(changes);
           long planned = measured.dividedBy(CHANGE_INTERVAL);
           var rows = new LinkedHashMap<String, Measurement>();
@@ -132,12 +131,61 @@ enum LargeWatchers implements Scenario {
   private static Measurement compare(Histogram writes, Histogram quiet) {
     return Measurement.of(
         writes.millisAt(0.5),
-        "median %.1f ms, p99 %.0f ms, %d writes | | without watchers: median %.1f ms, p99 %.0f ms",
+        "median %.1f ms, p99 %.0f ms | | without watchers: median %.1f ms, p99 %.0f ms",
         writes.millisAt(0.5),
         writes.millisAt(0.99),
-        writes.total(),
         quiet.millisAt(0.5),
         quiet.millisAt(0.99));
+  }
+
+  /// Writes an unrelated key about 30 times a second, on many connections in turn. So a stall of
+  /// the server counts for every write that it delays, and not only for one.
+  ///
+  /// Threading: each connection has a thread; the histogram is guarded by this object's lock.
+  private static final class Writer implements AutoCloseable {
+    /// No divisor or multiple of the interval of the changes.
+    private static final Duration INTERVAL = Duration.ofMillis(31);
+
+    private static final int CONNECTIONS = 32;
+
+    private final Threads threads = new Threads();
+    private Histogram latencies = new Histogram();
+    private volatile boolean closed;
+
+    Writer(ServerProcess server) {
+      long startNanos = System.nanoTime();
+      for (int i = 0; i < CONNECTIONS; i++) {
+        int first = i;
+        Requests.Numbered write = Requests.put("bench/unrelated");
+        threads.start(() -> {
+          try (Client client = Client.connect(server.http())) {
+            for (long number = first; !closed; number += CONNECTIONS) {
+              long dueNanos = startNanos + number * INTERVAL.toNanos();
+              LockSupport.parkNanos(dueNanos - System.nanoTime());
+              client.sendOk(write.with(number));
+              add(Math.max(0, System.nanoTime() - dueNanos));
+            }
+          }
+        });
+      }
+    }
+
+    private synchronized void add(long nanos) {
+      latencies.add(nanos);
+    }
+
+    /// Returns the latencies since the previous call.
+    synchronized Histogram take() {
+      Histogram taken = latencies;
+      latencies = new Histogram();
+      return taken;
+    }
+
+    @Override
+    public void close() throws IOException {
+      closed = true;
+      threads.join();
+    }
   }
 
   /// Makes one change at a time.

@@ -3,6 +3,7 @@ package org.consulkv.benchmarks.load;
 import static org.consulkv.benchmarks.load.StormCluster.find;
 
 import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -72,7 +73,8 @@ record Storm(Load load, Variant variant) implements Scenario {
       try {
         return measure(cluster);
       } finally {
-        if (System.getProperty("logs") instanceof String directory) {
+        String directory = System.getProperty("logs");
+        if (directory != null) {
           cluster.saveLogs(Path.of(directory));
         }
       }
@@ -128,7 +130,8 @@ record Storm(Load load, Variant variant) implements Scenario {
 
   private static double capacity(OpenLoop generator) throws IOException {
     var _ = generator.runPatiently(Duration.ofSeconds(Long.getLong("warmup", 40)));
-    return System.getProperty("capacity") instanceof String given
+    String given = System.getProperty("capacity");
+    return given != null
         ? Double.parseDouble(given)
         : generator.runPatiently(Duration.ofSeconds(Long.getLong("measure", 10)));
   }
@@ -301,7 +304,7 @@ record Storm(Load load, Variant variant) implements Scenario {
         report.add("sample of writes", 0, "%s", log.compareWith(applied));
       }
     } catch (IOException e) {
-      report.add("state afterwards", 0, "**unknown**: %s", e.getMessage());
+      report.add("state afterwards", 0, "**unknown**: %s", e);
     }
   }
 
@@ -320,7 +323,7 @@ record Storm(Load load, Variant variant) implements Scenario {
     final Map<String, Measurement> rows = new LinkedHashMap<>();
 
     @FormatMethod
-    void add(String name, double sortedBy, String format, Object... values) {
+    void add(String name, double sortedBy, @FormatString String format, Object... values) {
       rows.put(": " + name, Measurement.of(sortedBy, format, values).followedBy(" | |"));
     }
   }

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.server.engine.error.ApiException;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// waiter is an object in a list and needs no thread.
 ///
 /// A query that visits many rows pauses after each answer. The changes and the waiters that arrive
-/// meanwhile share the next evaluation, so its cost per second does not grow with either.
+/// meanwhile share the next evaluation, so its cost per second does not grow with either. The
+/// groups with large responses then also wait for their turn in the [LargeResultShare].
 ///
 /// Threading: thread-safe. The apply thread only starts a task; queries are evaluated on the
 /// executor of one of the waiters, or by the [QueryEvaluator] if they are long.
@@ -38,7 +40,7 @@ public final class BlockingQueries {
   /// The memory of a watch on one part of the state.
   private static final int WATCH_BYTES = 48;
 
-  /// Queries that visit fewer rows never pause.
+  /// Queries that visit fewer rows pause only if their response is large.
   private static final long LARGE_ROWS = 1024;
 
   /// About ten times as long as it takes to evaluate and encode a row.
@@ -47,6 +49,7 @@ public final class BlockingQueries {
   private static final long MAX_PAUSE_NANOS = 1_000_000_000;
 
   private final Timers timers;
+  private final LargeResultShare share;
   private final QueryEvaluator evaluator;
   private final Supplier<Snapshot> snapshots;
   private final Executor fallback;
@@ -63,7 +66,29 @@ public final class BlockingQueries {
   /// @param limit maximum number of waiters, of which one caller gets seven eighths
   /// @param memory counts long queries
   public BlockingQueries(
-      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, Account memory) {
+      Supplier<Snapshot> snapshots,
+      Clock clock,
+      Timers timers,
+      Executor fallback,
+      int limit,
+      Account memory) {
+    this(
+        snapshots,
+        new LargeResultShare(clock, timers, Runtime.getRuntime().availableProcessors()),
+        timers,
+        fallback,
+        limit,
+        memory);
+  }
+
+  BlockingQueries(
+      Supplier<Snapshot> snapshots,
+      LargeResultShare share,
+      Timers timers,
+      Executor fallback,
+      int limit,
+      Account memory) {
+    this.share = share;
     this.timers = timers;
     this.memory = memory;
     this.snapshots = snapshots;
@@ -83,7 +108,7 @@ public final class BlockingQueries {
 
   /// Delivers the result on this thread if it is newer than what the client has seen ([#passes]),
   /// otherwise as soon as it is. A long query is always answered later, and a large one that has
-  /// just been answered after its pause.
+  /// just been answered after its pause. A large response may also wait for its turn.
   ///
   /// @param bytes memory of the query
   /// @param askedIndex the index that the client has seen
@@ -150,16 +175,20 @@ public final class BlockingQueries {
     Indexed<R> result = evaluation.result();
     long groupBytes = bytes + (long) WATCH_BYTES * watches.size();
     long counted = groupBytes <= SHORT_BYTES ? 0 : groupBytes;
-    if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
-      // The waiters that join during the pause keep the group, so its memory counts from now on.
-      if (isLarge(evaluation) && reserve(waiter.caller(), counted)) {
+    boolean passes = passes(result.index(), snapshot.restoreIndex(), askedIndex);
+    // The waiters that join during a pause keep the group, so its memory counts from now on.
+    boolean hasGroup = (!passes || isLarge(evaluation)) && reserve(waiter.caller(), counted);
+    boolean needsTurn =
+        hasGroup && evaluation.hasLargeResponse() && result.index() > askedIndex && share.isBusy();
+    if (passes && !needsTurn) {
+      if (hasGroup) {
         new QueryGroup<>(this, query, waiter.caller(), counted, snapshot.restoreIndex())
             .openPaused(evaluation);
       }
-      waiter.answer(indexedFor(askedIndex, result));
+      answerAtOnce(waiter, askedIndex, evaluation);
       return ParkedQuery.ANSWERED;
     }
-    if (!reserve(waiter.caller(), counted)) {
+    if (!hasGroup) {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
     }
@@ -172,7 +201,7 @@ public final class BlockingQueries {
       release(group);
       throw refused;
     }
-    if (!group.open(watches, evaluation)) {
+    if (!(needsTurn ? group.openQueued(evaluation) : group.open(watches, evaluation))) {
       group.leave(member);
       ended(waiter.caller(), 1);
       return null;
@@ -180,14 +209,34 @@ public final class BlockingQueries {
     return member;
   }
 
+  private <R> void answerAtOnce(Waiter<R> waiter, long askedIndex, Evaluation<R> evaluation) {
+    // An answer that has passed queued turns is not charged, because many could starve those.
+    boolean charges = evaluation.hasLargeResponse() && !share.isBusy();
+    long startNanos = charges ? share.nowNanos() : 0;
+    waiter.answer(indexedFor(askedIndex, evaluation.result()));
+    if (charges) {
+      share.charge(
+          LargeResultShare.evaluationNanos(evaluation.rows())
+              + Math.max(evaluation.sendNanos(waiter), share.measuredSince(startNanos)));
+    }
+  }
+
   static boolean isLarge(Evaluation<?> evaluation) {
-    return evaluation.rows() >= LARGE_ROWS;
+    return evaluation.rows() >= LARGE_ROWS || evaluation.hasLargeResponse();
   }
 
   /// Runs a task after the pause that follows the evaluation of a large query.
   void afterPause(Evaluation<?> evaluation, Runnable task) {
-    long nanos = Math.min(evaluation.rows() * PAUSE_NANOS_PER_ROW, MAX_PAUSE_NANOS);
+    after(Math.min(evaluation.rows() * PAUSE_NANOS_PER_ROW, MAX_PAUSE_NANOS), task);
+  }
+
+  /// Runs a task after a delay, on the thread of the timers.
+  void after(long nanos, Runnable task) {
     timers.after(Duration.ofNanos(nanos), task);
+  }
+
+  LargeResultShare share() {
+    return share;
   }
 
   /// Ends all waits, as if their time was up: the waiters receive the current result.

@@ -77,6 +77,11 @@ final class DeferredQuery<R> implements ParkedQuery, Waiter<R> {
   }
 
   @Override
+  public boolean acceptsGzip() {
+    return waiter.acceptsGzip();
+  }
+
+  @Override
   public RequestTrace trace() {
     return waiter.trace();
   }

@@ -59,6 +59,11 @@ public final class QueryEvaluator {
     /// counts its rows when it replaces them.
     default void refersTo(OutputBudget.Shared rows) {}
 
+    /// Estimates the length of the response that each waiter gets; 0 if it is not known.
+    default long responseBytes() {
+      return 0;
+    }
+
     /// Does the work that visits the whole result, so that no event loop has to do it later.
     default void prepare() {}
   }
@@ -86,7 +91,18 @@ public final class QueryEvaluator {
   }
 
   /// A result, and the number of rows that were visited for it.
-  record Evaluation<R>(Indexed<R> result, long rows) {}
+  ///
+  /// @param responseBytes as [Measured#responseBytes]
+  record Evaluation<R>(Indexed<R> result, long rows, long responseBytes) {
+    /// Whether its waiters use the [LargeResultShare].
+    boolean hasLargeResponse() {
+      return responseBytes >= LargeResultShare.LARGE_BYTES;
+    }
+
+    long sendNanos(Waiter<R> waiter) {
+      return LargeResultShare.sendNanos(responseBytes, waiter.acceptsGzip());
+    }
+  }
 
   public static <R> Indexed<R> evaluate(
       BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, QueryLength length) {
@@ -104,13 +120,15 @@ public final class QueryEvaluator {
               ? ScopedValue.where(ON_EVENT_LOOP, meter).call(() -> query.evaluate(metered, watches))
               : query.evaluate(metered, watches);
       long rows = meter.stop();
+      long responseBytes = 0;
       if (result.value() instanceof Measured value) {
+        responseBytes = value.responseBytes();
         value.measured(rows * RowMeter.ROW_BYTES, stateMark);
         if (length == QueryLength.LONG) {
           value.prepare();
         }
       }
-      return new Evaluation<>(result, rows);
+      return new Evaluation<>(result, rows, responseBytes);
     } catch (RowMeter.Exceeded e) {
       throw length == QueryLength.SHORT ? e : tooLarge(e);
     }

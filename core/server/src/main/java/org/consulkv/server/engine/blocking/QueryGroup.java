@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
@@ -27,12 +28,15 @@ import org.jspecify.annotations.Nullable;
 /// A waiter that joins during a refresh may have seen a later state than that refresh reads. If the
 /// state has changed meanwhile, the next refresh answers it.
 ///
+/// If the last response was large, a refresh that is due first waits for a turn in the
+/// [LargeResultShare]. The group stays armed or pausing meanwhile, like one whose executor is busy.
+///
 /// Clients that arrive during a pause do not get the previous result, because it may be older than
 /// a write that they have seen.
 ///
 /// Threading: guarded by its own lock. Queries are evaluated and results delivered without the
 /// lock, and the apply thread never takes it.
-final class QueryGroup<R> {
+final class QueryGroup<R> implements LargeResultShare.Turn {
   enum Joined {
     PARKED,
     PASSED,
@@ -55,6 +59,9 @@ final class QueryGroup<R> {
   private boolean closed;
   private boolean paused;
   private boolean large;
+
+  /// The estimated cost of an evaluation if a refresh needs a turn, otherwise 0.
+  private volatile long turnNanos;
 
   /// Whether a refresh runs inside a method that holds the lock.
   private boolean isNested;
@@ -178,20 +185,56 @@ final class QueryGroup<R> {
     }
   }
 
+  /// Registers the group, whose waiter is behind, and pauses until its turn.
+  ///
+  /// @return false if there is already another group for the query
+  synchronized boolean openQueued(Evaluation<R> evaluation) {
+    if (!engine.opened(this)) {
+      return false;
+    }
+    markPaused(evaluation);
+    scheduleRefresh();
+    return true;
+  }
+
   private void pause(Evaluation<R> evaluation) {
-    paused = true;
-    large = true;
-    evaluatedIndex = evaluation.result().index();
+    markPaused(evaluation);
     engine.afterPause(evaluation, this::resume);
   }
 
+  private void markPaused(Evaluation<R> evaluation) {
+    paused = true;
+    noteSize(evaluation);
+    evaluatedIndex = evaluation.result().index();
+  }
+
+  private void noteSize(Evaluation<R> evaluation) {
+    large = BlockingQueries.isLarge(evaluation);
+    turnNanos =
+        evaluation.hasLargeResponse() ? LargeResultShare.evaluationNanos(evaluation.rows() + 1) : 0;
+  }
+
+  /// Ends the pause. A group that needs a turn keeps pausing until then even without waiters,
+  /// because a client that finds no group causes an evaluation without a turn.
   private void resume() {
-    synchronized (this) {
-      if (size == 0 && !closed) {
-        close();
-      }
+    if (turnNanos == 0) {
+      closeIfEmpty();
     }
     scheduleRefresh();
+  }
+
+  private synchronized void closeIfEmpty() {
+    if (size == 0 && !closed) {
+      close();
+    }
+  }
+
+  @Override
+  public long beginTurn() {
+    closeIfEmpty();
+    long nanos = runner == null ? 0 : turnNanos;
+    startRefresh();
+    return nanos;
   }
 
   /// Removes a waiter whose wait has ended. The last one closes the group.
@@ -218,7 +261,7 @@ final class QueryGroup<R> {
       return;
     }
     armed = true;
-    large = BlockingQueries.isLarge(evaluation);
+    noteSize(evaluation);
     evaluatedIndex = evaluation.result().index();
     refreshIsDue.set(false);
     Watch watching = watches.onChange(this::changed);
@@ -254,6 +297,14 @@ final class QueryGroup<R> {
   }
 
   private void scheduleRefresh() {
+    if (turnNanos == 0) {
+      startRefresh();
+    } else {
+      engine.share().await(this);
+    }
+  }
+
+  private void startRefresh() {
     scheduledNanos = RequestTrace.nowNanos();
     Executor executor = runner;
     if (executor != null) {
@@ -286,6 +337,8 @@ final class QueryGroup<R> {
   /// watches for the others.
   private void refresh(QueryLength length) {
     long wokenNanos = scheduledNanos;
+    long chargedNanos = turnNanos;
+    long startNanos = chargedNanos == 0 ? 0 : engine.share().nowNanos();
     var watches = new WatchSet();
     Snapshot snapshot = beginRefresh();
     Evaluation<R> evaluation;
@@ -300,11 +353,14 @@ final class QueryGroup<R> {
       engine.evaluator().execute(owner, this::refreshLong);
       return;
     }
+    if (chargedNanos > 0) {
+      engine.share().charge(engine.share().measuredSince(startNanos) - chargedNanos);
+    }
     Indexed<R> result = evaluation.result();
     WaiterList<R> passed;
     synchronized (this) { // otherwise a waiter that joins in between would be missed
       boolean keepsLate = leastLateIndex < result.index() && isOutdated(snapshot);
-      passed = takePassed(result.index(), snapshot.restoreIndex(), keepsLate);
+      passed = takePassed(evaluation, snapshot.restoreIndex(), keepsLate);
       if (passed != null && BlockingQueries.isLarge(evaluation)) {
         pause(evaluation);
       } else {
@@ -313,6 +369,10 @@ final class QueryGroup<R> {
       if (keepsLate) {
         refreshIfArmed();
       }
+    }
+    if (evaluation.hasLargeResponse()) {
+      ResultDelivery.startPaced(engine, passed, evaluation);
+      return;
     }
     for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
       ResultDelivery.of(engine, chain, result, wokenNanos).start();
@@ -342,22 +402,30 @@ final class QueryGroup<R> {
   }
 
   /// Removes and returns the waiters below the index; all of them if the state was restored,
-  /// because their indexes then refer to the previous state.
+  /// because their indexes then refer to the previous state. Of more waiters than fit into a turn,
+  /// each executor gives its oldest. The others stay for the refresh that follows the pause.
   ///
   /// @param keepsLate whether the waiters that have joined during this refresh stay
-  private @Nullable WaiterList<R> takePassed(long index, long newRestoreIndex, boolean keepsLate) {
+  private @Nullable WaiterList<R> takePassed(
+      Evaluation<R> evaluation, long newRestoreIndex, boolean keepsLate) {
+    long index = evaluation.result().index();
+    Predicate<WaitingCall<R>> passes =
+        member -> member.askedIndex < index && !(keepsLate && member.joinedAfter == refreshes);
+    double fraction = evaluation.hasLargeResponse() ? fractionInTurn(evaluation, passes) : 1;
     armed = false;
     paused = false;
     cancelWatches();
     shared = null;
-    boolean all = (index > greatestAskedIndex && !keepsLate) || newRestoreIndex > restoreIndex;
+    boolean all =
+        (index > greatestAskedIndex && !keepsLate && fraction == 1)
+            || newRestoreIndex > restoreIndex;
     restoreIndex = newRestoreIndex;
     if (all) {
       return detachAll();
     }
     WaiterList<R> passed = null;
     for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
-      WaiterList<R> part = splitOff(chain, index, keepsLate);
+      WaiterList<R> part = splitOff(chain, passes, fraction);
       if (part.head != null) {
         part.next = passed;
         passed = part;
@@ -376,13 +444,30 @@ final class QueryGroup<R> {
     return all;
   }
 
-  private WaiterList<R> splitOff(WaiterList<R> chain, long index, boolean keepsLate) {
+  /// Returns the part of the passing waiters that one turn can answer, above 0 and at most 1.
+  private double fractionInTurn(Evaluation<R> evaluation, Predicate<WaitingCall<R>> passes) {
+    long sendNanos = 0;
+    for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
+      sendNanos +=
+          chain.sum(member -> passes.test(member) ? evaluation.sendNanos(member.waiter()) : 0);
+    }
+    return Math.min(1, (double) LargeResultShare.turnLimitNanos(evaluation.rows()) / sendNanos);
+  }
+
+  /// Removes the oldest of the passing waiters, which are at the end of the list.
+  private WaiterList<R> splitOff(
+      WaiterList<R> chain, Predicate<WaitingCall<R>> passes, double fraction) {
+    long staying = 0;
+    if (fraction < 1) {
+      long passing = chain.sum(member -> passes.test(member) ? 1 : 0);
+      staying = passing - (long) Math.ceil(passing * fraction);
+    }
     WaiterList<R> part = new WaiterList<>(chain.executor);
     part.detached = true;
     WaitingCall<R> member = chain.head;
     while (member != null) {
       WaitingCall<R> following = member.next;
-      if (member.askedIndex < index && !(keepsLate && member.joinedAfter == refreshes)) {
+      if (passes.test(member) && --staying < 0) {
         chain.remove(member);
         part.add(member);
         size--;
@@ -436,6 +521,9 @@ final class QueryGroup<R> {
     shared = null;
     runner = null;
     cancelWatches();
+    if (turnNanos > 0) {
+      engine.share().cancel(this);
+    }
     engine.closed(this);
   }
 

@@ -23,6 +23,12 @@ public interface Waiter<R> {
     return RequestTrace.NONE;
   }
 
+  /// Whether its response is compressed, which changes the cost of a large one. Called on any
+  /// thread.
+  default boolean acceptsGzip() {
+    return false;
+  }
+
   /// Whether the wait ends on a server that has lost its leader. Called on any thread.
   ///
   /// @param silence the time since the last contact with the leader

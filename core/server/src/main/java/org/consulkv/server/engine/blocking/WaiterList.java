@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.Executor;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The waiters of a group that use the same executor, as an intrusive doubly linked list.
@@ -25,6 +26,14 @@ final class WaiterList<R> {
       first.previous = member;
     }
     head = member;
+  }
+
+  long sum(ToLongFunction<WaitingCall<R>> value) {
+    long sum = 0;
+    for (WaitingCall<R> member = head; member != null; member = member.next) {
+      sum += value.applyAsLong(member);
+    }
+    return sum;
   }
 
   void remove(WaitingCall<R> member) {

@@ -307,6 +307,11 @@ final class ReadRequest<T, R> extends Request {
     }
 
     @Override
+    public boolean acceptsGzip() {
+      return reader.acceptsGzip();
+    }
+
+    @Override
     public RequestTrace trace() {
       return trace;
     }

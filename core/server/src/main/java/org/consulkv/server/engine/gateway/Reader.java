@@ -25,4 +25,9 @@ public interface Reader<R> {
   default Indexed<R> cached(Object query, Object version, Supplier<Indexed<R>> evaluation) {
     return evaluation.get();
   }
+
+  /// As [org.consulkv.server.engine.blocking.Waiter#acceptsGzip].
+  default boolean acceptsGzip() {
+    return false;
+  }
 }

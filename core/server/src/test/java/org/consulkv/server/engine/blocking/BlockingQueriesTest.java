@@ -235,7 +235,12 @@ class BlockingQueriesTest {
     node.put("a", "1");
     var few =
         new BlockingQueries(
-            node.store::snapshot, new VirtualTime(), Runnable::run, 2, new Account(64 << 20));
+            node.store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            2,
+            new Account(64 << 20));
     few.ask(Get.of("a"), 1000, asker);
     few.ask(Get.of("b"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("a"), 1000, asker)).isInstanceOf(ApiException.class);
@@ -249,7 +254,12 @@ class BlockingQueriesTest {
   void parksTheQueryOfASecondCallerWhenOneHasTakenAllItCan(int queryBytes) {
     var few =
         new BlockingQueries(
-            node.store::snapshot, new VirtualTime(), Runnable::run, 80, new Account(1_000_000));
+            node.store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            80,
+            new Account(1_000_000));
     var noisy = new RecordingWaiter<Optional<KvEntry>>(loop, NOISY);
     var other = new RecordingWaiter<Optional<KvEntry>>(loop, OTHER);
     node.put("a", "1");
@@ -274,7 +284,12 @@ class BlockingQueriesTest {
     node.put("a", "1");
     var few =
         new BlockingQueries(
-            node.store::snapshot, new VirtualTime(), Runnable::run, 100, new Account(100_000));
+            node.store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            100,
+            new Account(100_000));
     ParkedQuery first = few.ask(Get.of("a"), 60_000, 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -365,7 +380,12 @@ class BlockingQueriesTest {
     node.put("a", "1");
     var own =
         new BlockingQueries(
-            node.store::snapshot, new VirtualTime(), Runnable::run, 10, new Account(64 << 20));
+            node.store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            10,
+            new Account(64 << 20));
     var orphan =
         new RecordingWaiter<Optional<KvEntry>>(_ -> {
           throw new RejectedExecutionException();
@@ -401,7 +421,12 @@ class BlockingQueriesTest {
   void releasesTheMemoryOfALongQueryThatWasRefused() {
     var few =
         new BlockingQueries(
-            node.store::snapshot, new VirtualTime(), Runnable::run, 1, new Account(100_000));
+            node.store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            1,
+            new Account(100_000));
     ParkedQuery first = few.ask(Get.of("a"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -416,7 +441,12 @@ class BlockingQueriesTest {
   void countsTheWatchesOfAQueryAsItsMemory() {
     var few =
         new BlockingQueries(
-            node.store::snapshot, new VirtualTime(), Runnable::run, 10, new Account(20_000));
+            node.store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            10,
+            new Account(20_000));
     BlockingQuery<Optional<KvEntry>> many =
         (snapshot, watches) -> {
           for (int i = 0; i < 1000; i++) {

@@ -33,7 +33,12 @@ class QueryEvaluatorTest {
   private final ManualEventLoop otherThread = new ManualEventLoop();
   private final BlockingQueries queries =
       new BlockingQueries(
-          store::snapshot, new VirtualTime(), otherThread, 100, new Account(64 << 20));
+          store::snapshot,
+          new VirtualTime(),
+          new VirtualTime(),
+          otherThread,
+          100,
+          new Account(64 << 20));
   private final RecordingWaiter<Long> waiter = new RecordingWaiter<>(loop);
 
   /// Visits so many rows, and returns the index of the state.
@@ -191,7 +196,13 @@ class QueryEvaluatorTest {
   @Test
   void failsALongQueryThatExpiresWhileTooManyOthersWait() {
     var few =
-        new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100, new Account(1));
+        new BlockingQueries(
+            store::snapshot,
+            new VirtualTime(),
+            new VirtualTime(),
+            otherThread,
+            100,
+            new Account(1));
     ParkedQuery parked = few.ask(new Visiting(100_000), 1, waiter);
     otherThread.run();
     for (int i = 0; i < 5; i++) {

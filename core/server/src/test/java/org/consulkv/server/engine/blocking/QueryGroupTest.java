@@ -29,7 +29,7 @@ class QueryGroupTest {
   private final VirtualTime time = new VirtualTime();
   private final ManualEventLoop loop = new ManualEventLoop();
   private final BlockingQueries queries =
-      new BlockingQueries(store::snapshot, time, loop, 10_000, new Account(64 << 20));
+      new BlockingQueries(store::snapshot, time, time, loop, 10_000, new Account(64 << 20));
   private final BlockingQuery<Long> large = visiting(4_999); // and the key
   private int evaluations;
 
@@ -153,7 +153,8 @@ class QueryGroupTest {
 
   @Test
   void countsTheWatchesOfAGroupThatBeginsWithAPause() {
-    var limited = new BlockingQueries(store::snapshot, time, loop, 10_000, new Account(80_000));
+    var limited =
+        new BlockingQueries(store::snapshot, time, time, loop, 10_000, new Account(80_000));
     long index = write();
     BlockingQuery<Long> first = watching(1_000);
     BlockingQuery<Long> second = watching(1_000);

@@ -48,7 +48,12 @@ class SharedQueriesTest {
     server.node.put("secret", "1");
     BlockingQueries blocking =
         new BlockingQueries(
-            server::state, new VirtualTime(), Runnable::run, 100, new Account(64 << 20));
+            server::state,
+            new VirtualTime(),
+            new VirtualTime(),
+            Runnable::run,
+            100,
+            new Account(64 << 20));
     for (int i = 0; i < 10; i++) {
       Token token = server.token("p" + i, "key_prefix \"app/\" { policy = \"read\" }");
       Authorizer authorizer = server.resolver.resolve(server.state(), token.secret()).authorizer();
