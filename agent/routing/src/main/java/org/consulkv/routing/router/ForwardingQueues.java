@@ -1,6 +1,7 @@
 package org.consulkv.routing.router;
 
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.time.Durations;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.overload.AdmissionQueue.Ending;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ForwardingQueues(AdmissionQueue writes, AdmissionQueue reads) {
   /// A call includes the wait in the server's own queue.
   private static final AdmissionQueue.Tuning TUNING =
-      new AdmissionQueue.Tuning(AdmissionControl.TARGET.multipliedBy(2), 8);
+      new AdmissionQueue.Tuning(Durations.multiply(AdmissionControl.TARGET, 2), 8);
 
   static ForwardingQueues of(Account waiting, Clock clock, Timers timers) {
     return new ForwardingQueues(

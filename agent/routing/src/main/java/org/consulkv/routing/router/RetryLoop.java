@@ -10,11 +10,13 @@ import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.limits.overload.AdmissionQueue.Permit;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.router.RetryPolicy.Decision;
 import org.consulkv.routing.router.RetryPolicy.Failure;
 import org.consulkv.routing.router.RetryPolicy.Kind;
 import org.consulkv.routing.router.RetryPolicy.Situation;
@@ -73,6 +75,9 @@ public final class RetryLoop {
 
   /// The error about a write that may have had an effect.
   private @Nullable Throwable lost;
+
+  /// Held from the admission to the first call, which takes it over.
+  private @Nullable Permit permit;
 
   private final Hold hold;
   private int refusals;
@@ -169,13 +174,18 @@ public final class RetryLoop {
     boolean hasTimeLeft = failure != Failure.ERROR && hold.hasTimeLeft();
     var now = new Situation(kind, isFirst(), hasNext, fallback != null, hasTimeLeft);
 
-    switch (RetryPolicy.after(failure, now)) {
+    Decision decision = RetryPolicy.after(failure, now);
+    if (permit != null && decision != Decision.TRY_NEXT) {
+      permit.release(Ending.UNMEASURED); // a request that waits for a leader is no load
+      permit = null;
+    }
+    switch (decision) {
       case TRY_NEXT -> {
         if (cause instanceof AttemptRefusedException refusal) {
           attempt = router.attempts().after(refusal);
           startOver();
         } else {
-          sendInTurn(requireNonNull(leg), requireNonNull(next));
+          send(requireNonNull(leg), requireNonNull(next));
         }
       }
       case FALL_BACK -> requireNonNull(fallback).run();
@@ -219,7 +229,38 @@ public final class RetryLoop {
       fail(refused);
       return;
     }
-    decide(Failure.NOT_HERE, redirect);
+    decideInTurn(leg);
+  }
+
+  /// Only the first call of a request needs a permit, so that no later one is refused here. The
+  /// receiver is chosen after the wait, in which the leader may have changed.
+  private void decideInTurn(Leg way) {
+    AdmissionQueue queue =
+        wasSent || kind() == Kind.INQUIRY || !request.isOrdinary()
+            ? null
+            : router.forwarding().queueFor(way.destination(), way.call());
+    if (queue == null) {
+      decide(Failure.NOT_HERE, way.redirect());
+      return;
+    }
+    CallerId caller = request.caller();
+    permit = queue.tryAcquire(caller);
+    if (permit != null) {
+      decide(Failure.NOT_HERE, way.redirect());
+      return;
+    }
+    Deadline deadline = request.deadline();
+    long bytes = Math.min(request.bodyBytes(), MemoryBudget.SMALL_BYTES);
+    AsyncErrors.whenDone(
+        queue.acquire(caller, bytes, () -> isCancelled || deadline.isOver(router.nanos())),
+        (granted, refusal) -> {
+          if (refusal == null) {
+            permit = granted;
+            decide(Failure.NOT_HERE, way.redirect());
+          } else {
+            fail(AsyncErrors.cause(refusal));
+          }
+        });
   }
 
   private Receivers receivers(Destination destination, RoutedCall call) {
@@ -233,36 +274,7 @@ public final class RetryLoop {
     };
   }
 
-  /// Only the first call of a request waits for a permit, so that no later one is refused here.
-  private void sendInTurn(Leg way, InetSocketAddress receiver) {
-    AdmissionQueue queue =
-        wasSent || kind() == Kind.INQUIRY || !request.isOrdinary()
-            ? null
-            : router.forwarding().queueFor(way.destination(), way.call());
-    if (queue == null) {
-      var _ = send(way, receiver);
-      return;
-    }
-    CallerId caller = request.caller();
-    Permit free = queue.tryAcquire(caller);
-    if (free != null) {
-      ForwardingQueues.releaseAfter(send(way, receiver), free);
-      return;
-    }
-    Deadline deadline = request.deadline();
-    long bytes = Math.min(request.bodyBytes(), MemoryBudget.SMALL_BYTES);
-    AsyncErrors.whenDone(
-        queue.acquire(caller, bytes, () -> isCancelled || deadline.isOver(router.nanos())),
-        (permit, refusal) -> {
-          if (refusal == null) {
-            ForwardingQueues.releaseAfter(send(way, receiver), permit);
-          } else {
-            fail(AsyncErrors.cause(refusal));
-          }
-        });
-  }
-
-  private CompletableFuture<Answer> send(Leg way, InetSocketAddress receiver) {
+  private void send(Leg way, InetSocketAddress receiver) {
     RoutedCall call = way.call();
     Kind kind = kind();
     Invariant.check(
@@ -280,8 +292,11 @@ public final class RetryLoop {
       router.attempts().endWithTerm(requireNonNull(attempt), answer);
     }
     way.receivers().sent(answer);
+    if (permit != null) {
+      ForwardingQueues.releaseAfter(answer, permit);
+      permit = null;
+    }
     await(answer, it -> answered(way, it));
-    return answer;
   }
 
   private void answered(Leg way, Answer answer) {

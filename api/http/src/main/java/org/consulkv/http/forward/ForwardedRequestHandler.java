@@ -33,6 +33,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.Positions;
 import org.consulkv.rpc.RpcServer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,20 @@ public final class ForwardedRequestHandler {
 
   /// Taken by the short write that stays on its connection, until it is answered.
   private final Semaphore bypass = new Semaphore(1);
+
+  /// By the address of their connection. Further writes follow them to the same loop, so that an
+  /// acquisition does not overtake a release.
+  private final Map<String, QueuedWrites> queuedWrites = new ConcurrentHashMap<>();
+
+  private record QueuedWrites(EventLoop loop, int count) {
+    QueuedWrites plusOne() {
+      return new QueuedWrites(loop, count + 1);
+    }
+
+    @Nullable QueuedWrites minusOne() {
+      return count == 1 ? null : new QueuedWrites(loop, count - 1);
+    }
+  }
 
   /// Finds the handler of a forwarded request.
   public interface Dispatcher {
@@ -113,16 +128,32 @@ public final class ForwardedRequestHandler {
     if (ofConnection != null && request.origin().onlyLeader() && RpcPeer.current().server()) {
       return start(call, receive(request, ofConnection, gate));
     }
-    boolean isShortWrite = !request.method().equals("GET") && encoded.length() < SHORT_WRITE_BYTES;
-    if (ofConnection != null && isShortWrite && bypass.tryAcquire()) {
+    if (request.method().equals("GET")) {
+      return enqueue(call, receive(request, loops.get(), gate), () -> {});
+    }
+    String agent = RpcPeer.current().address();
+    boolean mayStay = encoded.length() < SHORT_WRITE_BYTES && !queuedWrites.containsKey(agent);
+    if (ofConnection != null && mayStay && bypass.tryAcquire()) {
       ForwardedExchange exchange = receive(request, ofConnection, gate);
       AsyncErrors.whenDone(exchange.answer(), (_, _) -> bypass.release());
       return start(call, exchange);
     }
-    ForwardedExchange exchange = receive(request, loops.get(), gate);
+    QueuedWrites queued =
+        queuedWrites.merge(agent, new QueuedWrites(loops.get(), 1), (known, _) -> known.plusOne());
+    return enqueue(
+        call,
+        receive(request, queued.loop(), gate),
+        () -> queuedWrites.computeIfPresent(agent, (_, known) -> known.minusOne()));
+  }
+
+  private CompletableFuture<Bytes> enqueue(
+      RequestHandler call, ForwardedExchange exchange, Runnable onStarted) {
     executors
         .computeIfAbsent(exchange.loop(), YieldingExecutor::new)
-        .execute(() -> handle(call, exchange));
+        .execute(() -> {
+          handle(call, exchange);
+          onStarted.run();
+        });
     return exchange.answer();
   }
 

@@ -288,7 +288,7 @@ public final class RequestForwarder implements Forwarder {
 
     private Set<Trait> traits() {
       Set<Trait> traits = EnumSet.noneOf(Trait.class);
-      if (isRead()) {
+      if (isRead() || request.route().has(Route.Trait.REPEATABLE)) {
         traits.add(Trait.QUERY);
       }
       if (blocks()) {

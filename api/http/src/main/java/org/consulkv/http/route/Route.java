@@ -50,6 +50,9 @@ public final class Route {
     /// runs; the gateway sends those that are no `RetryableAction` the ordinary way.
     RETRYABLE,
 
+    /// Its write changes no replicated state and may run twice, so it is forwarded like a query.
+    REPEATABLE,
+
     /// A write must not undo a newer one, so its [delay][ApiRequest#delay] is measured.
     ORDERED,
 

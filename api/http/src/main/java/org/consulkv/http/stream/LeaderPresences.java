@@ -153,7 +153,8 @@ public final class LeaderPresences {
 
   /// Whether the same call may succeed later.
   private static boolean isTemporary(Throwable failure) {
-    return RpcErrors.isOutage(failure) || TEMPORARY.contains(ApiErrors.asApi(failure).kind());
+    return RpcErrors.isOutage(failure)
+        || TEMPORARY.contains(ApiErrors.asApi(failure).reportedKind());
   }
 
   private final class TtlCheck implements Presences.Registration {

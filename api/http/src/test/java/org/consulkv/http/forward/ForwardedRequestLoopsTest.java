@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.TestNetwork;
@@ -97,13 +98,36 @@ class ForwardedRequestLoopsTest {
     assertThat(forward("GET", 0, true).loop()).isNotIn(http);
   }
 
+  @Test
+  void aWriteDoesNotOvertakeOneOfItsAgentThatWaitsForABusyLoop() throws Exception {
+    var isBusy = new CompletableFuture<Boolean>();
+    http.forEach(loop -> loop.execute(isBusy::join));
+    send("PUT", 20_000, false);
+    send("PUT", 100, false);
+    send("PUT", 200, true);
+    assertThat(next().bodyLength()).as("the last request, so all have been read").isEqualTo(200);
+
+    isBusy.complete(true);
+
+    assertThat(next().bodyLength()).isEqualTo(20_000);
+    assertThat(next().bodyLength()).isEqualTo(100);
+  }
+
+  private Exchange next() throws InterruptedException {
+    return Objects.requireNonNull(handled.poll(60, SECONDS), "the request was not handled");
+  }
+
   private Exchange forward(String method, int bodyBytes, boolean isToLeader) throws Exception {
+    send(method, bodyBytes, isToLeader);
+    return next();
+  }
+
+  private void send(String method, int bodyBytes, boolean isToLeader) {
     var settings = new ResponseSettings(false, "", Duration.ZERO, false);
     var origin = new RequestOrigin("", "", settings, isToLeader, 1, "dc1");
     Bytes body = Bytes.owning(new byte[bodyBytes]);
     var request = new ForwardedRequest(method, "/v1/kv/a", List.of(), body, bodyBytes, origin);
     Bytes encoded = ApiCalls.API.encodeRequest(request);
     var _ = agent.call(server.address(), ApiCalls.API.name(), encoded, RpcClient.HELD);
-    return Objects.requireNonNull(handled.poll(60, SECONDS), "the request was not handled");
   }
 }

@@ -36,7 +36,7 @@ public record SessionRoutes(ReadHandler reading) {
                 .describe("destroySession", "End a session", ApiType.BOOL),
             routes
                 .at("/v1/session/renew/{id}")
-                .with(Route.Trait.HEARTBEAT)
+                .with(Route.Trait.HEARTBEAT, Route.Trait.REPEATABLE)
                 .timedAs(SampleMetric.SESSION_RENEW)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew)
                 .describe("renewSession", "Renew a session", ApiType.SESSION.list()),
