@@ -162,6 +162,12 @@ public final class TxnOperations {
   /// @param requestBytes the length of the request
   public record MayExceed(long limitBytes, TxnCommand transaction, long requestBytes)
       implements RetryableAction<Boolean> {
+    /// It precedes the transaction itself.
+    @Override
+    public boolean hasPriority(Context context) {
+      return new Run(transaction).hasPriority(context);
+    }
+
     @Override
     public boolean hasEffect() {
       return false;
