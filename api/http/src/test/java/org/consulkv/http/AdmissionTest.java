@@ -92,7 +92,7 @@ class AdmissionTest {
           GET | /v1/kv/slots?recurse&consistent |
           PUT | /v1/txn | [{"KV":{"Verb":"check-session","Key":"lock","Session":"SESSION"}}]
           PUT | /v1/txn | [{"KV":{"Verb":"unlock","Key":"lock","Session":"SESSION"}}]
-          PUT | /v1/txn | [{"Service":{"Verb":"delete","Node":"n","Service":{"ID":"web"}}}]
+          PUT | /v1/txn | [{"Service":{"Verb":"delete","Node":"n","Service":{"ID":"web","Service":"web"}}}]
           PUT | /v1/txn | [{"Check":{"Verb":"set","Check":{"Node":"n","CheckID":"c","Status":"critical"}}}]
           PUT | /v1/catalog/deregister | {"Node":"n","ServiceID":"web"}
           PUT | /v1/catalog/register | FAILING

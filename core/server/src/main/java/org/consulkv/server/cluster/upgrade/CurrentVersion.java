@@ -12,6 +12,12 @@ import org.consulkv.state.StateVersion;
 /// The [StateVersion] of the datacenter, from which an agent knows which features it can use. It
 /// needs no permission, because it reveals no data. The version never decreases.
 public record CurrentVersion() implements Read<Integer> {
+  /// An agent needs it to route heartbeats and deregistrations.
+  @Override
+  public boolean hasPriority(Context context) {
+    return true;
+  }
+
   @Override
   public Permission permission(Context context) {
     return Permission.NONE;

@@ -26,6 +26,12 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// @param serviceId empty for the node itself
 public record AliasTarget(String node, String serviceId) implements Read<Optional<List<Check>>> {
+  /// The status of an alias check depends on it.
+  @Override
+  public boolean hasPriority(Context context) {
+    return true;
+  }
+
   private static final int MAX_TEXT_CHARS = 16_384;
 
   /// Like an agent's own services, agentless instances need no permission for their node.

@@ -214,6 +214,12 @@ public final class Maintenance {
   /// @param notFound whether it failed because the agent does not have the instance
   public record Redeem(String node, String ticket, boolean done, String error, boolean notFound)
       implements Action<TicketContent> {
+    /// It continues a request that was admitted.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.NODE, Access.WRITE, node);

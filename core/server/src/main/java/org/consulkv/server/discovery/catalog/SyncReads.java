@@ -67,6 +67,12 @@ public final class SyncReads {
   /// Whether a node exists, with the ModifyIndex of its entry or its `serfHealth` check. Services
   /// and other checks do not count.
   public record NodeEntry(String node) implements Read<Boolean> {
+    /// It is a part of the sync of an agent.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       return AgentPermissions.toReadNode(node);

@@ -11,6 +11,12 @@ import org.consulkv.state.catalog.CatalogQueries;
 
 /// Whether the catalog has an agent of this name, for an operator who wants to remove it.
 public record IsAgent(String node) implements Read<Boolean> {
+  /// Requests with priority may need it to find their node.
+  @Override
+  public boolean hasPriority(Context context) {
+    return true;
+  }
+
   @Override
   public Permission permission(Context context) {
     return Permission.OPERATOR_WRITE;

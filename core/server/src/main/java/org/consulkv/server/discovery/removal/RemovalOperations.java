@@ -48,6 +48,12 @@ public final class RemovalOperations {
   /// shorten the hold of another agent: each agent measures `max_hold` itself. For a service that
   /// the caller may not read, the answer is whether the brake holds any instances.
   public record HeldServices(List<String> services) implements Action<Held> {
+    /// An agent asks before it removes a dead instance.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     public static final int MAX_SERVICES = 32;
 
     @Override

@@ -69,6 +69,12 @@ public final class ReplicationReads {
   /// @param allowByDefault the default policy of that datacenter
   public record FindToken(String secret, String datacenter, boolean allowByDefault)
       implements AclRead<Optional<GlobalToken>> {
+    /// Requests with priority need their token too.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       requirePrimary(context.aclSettings());
