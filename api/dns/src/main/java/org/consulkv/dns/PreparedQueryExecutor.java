@@ -15,6 +15,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.log.QueryOptions;
 
 /// Executes the prepared queries of this server.
@@ -44,7 +45,8 @@ record PreparedQueryExecutor(Gateway gateway, CallerId caller, String node, Stri
     Envelope anybody =
         Envelope.of(token, caller, Runnable::run)
             .ignoringToken(true)
-            .with(Envelope.Sender.PAST_BARRIER);
+            .with(Envelope.Sender.PAST_BARRIER)
+            .with(Priority.ADMITTED);
     return gateway
         .execute(anybody, new QueryOperations.Execute(nameOrId, options(asker)), QueryOptions.STALE)
         .<QueryExecutor>thenApply(found -> (_, _, _) -> found)

@@ -114,7 +114,7 @@ final class RouteHandler implements RequestHandler {
     }
     // A refusal that must be audited takes the whole way through the gateway.
     RuntimeException overload =
-        audit.isEnabled() ? null : request.api().forwarder().refusalOnArrival(request);
+        audit.isEnabled() ? null : request.api().forwarder().refuseOnArrival(request);
     if (overload == null) {
       request.serve();
     } else {

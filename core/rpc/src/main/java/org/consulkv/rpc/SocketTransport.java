@@ -107,9 +107,13 @@ public enum SocketTransport {
   /// The time since the kernel received the last data on a TCP connection, however much later this
   /// process has read it. Zero if that is unknown: without epoll, or after the channel has closed.
   public static Duration sinceLastData(Channel socket) {
-    return socket instanceof EpollSocketChannel tcp && tcp.isActive()
-        ? Duration.ofMillis(tcp.tcpInfo().lastDataRecv())
-        : Duration.ZERO;
+    try {
+      return socket instanceof EpollSocketChannel tcp && tcp.isActive()
+          ? Duration.ofMillis(tcp.tcpInfo().lastDataRecv())
+          : Duration.ZERO;
+    } catch (ChannelException _) {
+      return Duration.ZERO; // its event loop has just closed it
+    }
   }
 
   /// Changes how many connections the kernel completes before they are accepted. It ignores further

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ForwardingQueues(AdmissionQueue writes, AdmissionQueue reads) {
   /// A call includes the wait in the server's own queue.
   private static final AdmissionQueue.Tuning TUNING =
-      new AdmissionQueue.Tuning(Durations.multiply(AdmissionControl.TARGET, 2), 8);
+      new AdmissionQueue.Tuning(Durations.multiply(AdmissionControl.TARGET, 2), 16);
 
   static ForwardingQueues of(Account waiting, Clock clock, Timers timers) {
     return new ForwardingQueues(

@@ -130,7 +130,7 @@ public final class RequestForwarder implements Forwarder {
   }
 
   @Override
-  public @Nullable RuntimeException refusalOnArrival(ApiRequest request) {
+  public @Nullable RuntimeException refuseOnArrival(ApiRequest request) {
     if (!request.isWrite() || request.placement() != Placement.LEADER) {
       return null;
     }
@@ -145,7 +145,7 @@ public final class RequestForwarder implements Forwarder {
       return null;
     }
     CallerId caller = RequestBudget.knownCallerId(request);
-    RuntimeException refusal = queue.refusalOnArrival(caller);
+    RuntimeException refusal = queue.refuseOnArrival(caller);
     if (refusal != null) {
       gateway.countRefusedWrite(caller);
     }
@@ -219,7 +219,10 @@ public final class RequestForwarder implements Forwarder {
 
     @Override
     public boolean isOrdinary() {
-      return request.priority() == Priority.ORDINARY && !needsStream;
+      // Other writes may wait for something else than the servers, such as an identity provider.
+      return request.priority() == Priority.ORDINARY
+          && !needsStream
+          && (isRead() || request.route().has(Route.Trait.RETRYABLE));
     }
 
     @Override

@@ -51,6 +51,17 @@ public interface Exchange {
     return false;
   }
 
+  /// Whether the client has left after it had to wait. One that closes its half of the connection
+  /// as soon as it has sent the request may still read the response, or not care for it. Any
+  /// thread.
+  ///
+  /// @param handledNanos the time since this agent has read the request
+  default boolean hasClientGivenUp(long handledNanos) {
+    return hasClientLeft()
+        && Math.max(handledNanos, sinceArrival().toNanos())
+            >= HttpLimits.SHORTEST_TIMEOUT.toNanos();
+  }
+
   /// Runs an action when [#hasClientLeft] becomes true before the response, or now if it is. The
   /// request continues, and keeps its body. The action may run on any thread. If there are several,
   /// only the last one is certain to run.

@@ -88,6 +88,9 @@ public final class HttpLimits {
   /// are closed at once, so their clients may see a reset instead of the response.
   public static final int MAX_LINGERING_REFUSALS = 256;
 
+  /// No client gives up on a request sooner.
+  static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(100);
+
   /// Size of the queue of connections that were not accepted yet (`listen` backlog).
   public static final int BACKLOG = 4096;
 

@@ -255,7 +255,10 @@ public final class ApiRequest implements Admission {
 
   /// How long the client, or the agent that has sent the request, waits for it.
   public Deadline deadline() {
-    return Deadline.after(exchange().timeLeft(), startNanos, exchange()::hasClientLeft);
+    return Deadline.after(
+        exchange().timeLeft(),
+        startNanos,
+        () -> exchange().hasClientGivenUp(api.clock().nanos() - startNanos));
   }
 
   /// Passes the request to the gateway, for a step that needs no token and must run on this agent.

@@ -14,7 +14,7 @@ public interface Forwarder {
 
   /// Returns the error for a write that its queue on this agent would refuse at once, and counts it
   /// as refused; otherwise null. In a storm that is most requests, so they skip all later steps.
-  @Nullable RuntimeException refusalOnArrival(ApiRequest request);
+  @Nullable RuntimeException refuseOnArrival(ApiRequest request);
 
   /// As [RetryableWrites#begin].
   CompletableFuture<@Nullable WriteAttempt> beginWrite();

@@ -63,10 +63,6 @@ public final class AdmissionQueue {
   /// Ends a wait that is no overload, as behind a stalled disk.
   static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-  /// A client that has only closed its half of the connection looks like one that has gone. It may
-  /// still wait, or not care for the answer, but none gives up sooner than this.
-  private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(100).toNanos();
-
   private static final Duration TICK = Duration.ofMillis(50);
   private static final int BUCKET_BITS = 11;
 
@@ -152,7 +148,7 @@ public final class AdmissionQueue {
   ///
   /// @param bytes the memory of the request while it waits, beyond [FairQueue#WAITER_BYTES]
   /// @param isAbandoned whether nobody waits for the answer; called on any thread with the monitor
-  ///   held
+  ///   held, and must not throw
   public CompletableFuture<Permit> acquire(
       CallerId caller, long bytes, BooleanSupplier isAbandoned) {
     var waiter = new Waiter(caller, FairQueue.WAITER_BYTES + bytes, isAbandoned, clock.nanos());
@@ -161,7 +157,7 @@ public final class AdmissionQueue {
       if (!hasRoomFor(bucketOf(caller))) {
         limit.reached(waiter.sinceNanos);
       }
-      RuntimeException full = refusalOnArrival(caller);
+      RuntimeException full = refuseOnArrival(caller);
       if (full != null) {
         return CompletableFuture.failedFuture(full);
       }
@@ -185,7 +181,7 @@ public final class AdmissionQueue {
 
   /// Returns the error with which [#acquire] would fail at once because of an overload, and counts
   /// the request as refused. Returns null, and changes nothing, if it may wait.
-  public synchronized @Nullable RuntimeException refusalOnArrival(CallerId caller) {
+  public synchronized @Nullable RuntimeException refuseOnArrival(CallerId caller) {
     if (!isFull() || lastStart[bucketOf(caller)] < turns.last().lastStart) {
       return null;
     }
@@ -282,7 +278,7 @@ public final class AdmissionQueue {
     }
     Waiter waiter =
         detector.isOverloaded() ? backlog.waiters.getLast() : backlog.waiters.getFirst();
-    if (isAbandoned(waiter, clock.nanos())) {
+    if (waiter.isAbandoned.getAsBoolean()) {
       return drop(waiter);
     }
     Permit permit = start(backlog.bucket);
@@ -291,11 +287,6 @@ public final class AdmissionQueue {
     turns.add(backlog);
     dequeue(waiter);
     return () -> waiter.result.complete(permit);
-  }
-
-  private boolean isAbandoned(Waiter waiter, long nowNanos) {
-    return (detector.isOverloaded() || nowNanos - waiter.sinceNanos >= MIN_TIMEOUT_NANOS)
-        && waiter.isAbandoned.getAsBoolean();
   }
 
   private Runnable drop(Waiter waiter) {
@@ -321,7 +312,7 @@ public final class AdmissionQueue {
     List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
       long now = clock.nanos();
-      while (!waiters.isEmpty() && isAbandoned(waiters.getFirst(), now)) {
+      while (!waiters.isEmpty() && waiters.getFirst().isAbandoned.getAsBoolean()) {
         actions.add(drop(waiters.getFirst()));
       }
       boolean wasOverloaded = detector.isOverloaded();

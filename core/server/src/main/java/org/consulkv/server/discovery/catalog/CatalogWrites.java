@@ -26,13 +26,13 @@ import org.consulkv.state.radix.WatchSet;
 public final class CatalogWrites {
   private CatalogWrites() {}
 
-  /// Whether a write would make a check critical that is not.
-  public static boolean isBadNews(Context context, String node, Check check) {
+  /// Whether a write sets an existing check to critical. Its stored status does not matter, because
+  /// a change of that may still be in the log.
+  public static boolean failsCheck(Context context, String node, Check check) {
     return check.status().equals(Check.CRITICAL)
         && context
             .snapshot()
             .first(CatalogTables.CHECK_ID, new NodeScopedId(node, check.id()), WatchSet.NONE)
-            .filter(stored -> !stored.status().equals(Check.CRITICAL))
             .isPresent();
   }
 
@@ -54,7 +54,7 @@ public final class CatalogWrites {
       return automatic
           || !(request instanceof Register register)
           || register.checks().stream()
-              .anyMatch(check -> isBadNews(context, register.node().name(), check));
+              .anyMatch(check -> failsCheck(context, register.node().name(), check));
     }
 
     @Override

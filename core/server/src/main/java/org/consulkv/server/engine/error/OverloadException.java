@@ -4,7 +4,7 @@ import org.consulkv.limits.queuing.FairQueue;
 
 /// Refuses a request that has not been admitted, and so has had no effect. Its kind is
 /// [ErrorKind#TOO_MANY_REQUESTS] for a caller with a backlog of its own, and otherwise
-/// [ErrorKind#OVERLOADED], which clients are told in both cases.
+/// [ErrorKind#OVERLOADED], which clients receive in both cases.
 ///
 /// It has no stack trace, because a server may refuse many thousands a second.
 public final class OverloadException extends ApiException {

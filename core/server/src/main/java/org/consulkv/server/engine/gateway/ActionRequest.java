@@ -49,6 +49,9 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     boolean leavesExecutor =
         history.has(History.Event.WAITED) && history.barrier() != null && !action.isQuery();
     requireRoom(context);
+    if (action.hasEffect()) {
+      envelope.ticket().markEffect();
+    }
     CompletableFuture<R> outcome =
         leavesExecutor && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
@@ -66,7 +69,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
         outcome,
         (value, failure) -> {
           if (keepsPermit) {
-            end(failure == null ? Ending.SERVED : Ending.UNMEASURED);
+            envelope.ticket().endWrite(failure == null ? Ending.SERVED : Ending.UNMEASURED);
           }
           counters().addBusySince(startNanos);
           envelope.trace().enter(Phase.EXECUTION);

@@ -12,7 +12,8 @@ import org.consulkv.ports.rpc.RpcClient;
 /// @param hasCallerLeft whether the caller has gone early, as far as this agent knows; called on
 ///   any thread. Each agent on the way passes that on: it cancels the call of a read, and abandons
 ///   that of a write, which is dropped only if it still waits for its admission. A client that has
-///   only closed its half of a connection counts as gone, because TCP shows no difference
+///   only closed its half of a connection counts as gone after 100 ms, because TCP shows no
+///   difference
 public record Deadline(OptionalLong nanos, BooleanSupplier hasCallerLeft) {
   public static final Deadline NONE = new Deadline(OptionalLong.empty(), () -> false);
 

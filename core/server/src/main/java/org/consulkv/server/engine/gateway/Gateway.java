@@ -409,7 +409,7 @@ public final class Gateway {
       Invariant.check(history.barrier() != null || !operation.isQuery(), "skipped the barrier");
       routing.requireReplicated(operation, context);
       AdmissionQueue queue = operation.isQuery() ? admission().reads() : admission().writes();
-      if (request.mustWait(queue, context)) {
+      if (!request.takePermit(queue, context)) {
         request.pass(history, caller.id()).repeatAfterTurn(queue);
         return;
       }

@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.Timers;
@@ -20,7 +21,6 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.blocking.Waiter;
-import org.consulkv.server.engine.load.AdmissionControl;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -92,7 +92,7 @@ final class ReadRequest<T, R> extends Request {
     if (result != null) {
       end(Ending.SERVED);
       reader.answer(result, freshness);
-    } else if (!blocks && mustWaitAsLong(context)) {
+    } else if (!blocks && !takeLongPermit(context)) {
       pass(history, context.caller().id()).repeatAfterTurn(gateway.admission().longReads());
     } else {
       if (blocks) {
@@ -111,17 +111,18 @@ final class ReadRequest<T, R> extends Request {
   }
 
   /// Exchanges the permit for one of long reads, so that these do not take those of short ones.
-  /// That is no reason to refuse a request that has made a change.
-  private boolean mustWaitAsLong(Context context) {
+  /// Priority does not apply to long reads.
+  ///
+  /// @return false if the request has to wait for it
+  private boolean takeLongPermit(Context context) {
     Ticket ticket = envelope.ticket();
-    AdmissionControl queues = gateway.admission();
-    if (!ticket.isAdmittedBy(queues.reads())) {
-      return false;
+    AdmissionQueue longReads = gateway.admission().longReads();
+    if (isLong || !envelope.needsAdmission() || ticket.hasHadEffect()) {
+      return true;
     }
     isLong = true;
     ticket.leave(envelope.executor());
-    return !ticket.tryEnter(queues.longReads(), context.caller().id())
-        && !read.hasPriority(context);
+    return ticket.tryEnter(longReads, context.caller().id());
   }
 
   private Indexed<R> evaluate(BlockingQuery<R> query, QueryLength length) {

@@ -37,12 +37,14 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
     return options;
   }
 
-  /// Takes a permit if the request needs one. Returns true if it has to wait for that.
-  final boolean mustWait(AdmissionQueue queue, Context context) {
-    return envelope.needsAdmission()
-        && !envelope.ticket().isAdmitted()
-        && !envelope.ticket().tryEnter(queue, context.caller().id())
-        && !operation().hasPriority(context);
+  /// Takes a permit if the request needs one. Returns false if it has to wait for that.
+  final boolean takePermit(AdmissionQueue queue, Context context) {
+    Ticket ticket = envelope.ticket();
+    return !envelope.needsAdmission()
+        || ticket.isAdmitted()
+        || ticket.hasHadEffect()
+        || ticket.tryEnter(queue, context.caller().id())
+        || operation().hasPriority(context);
   }
 
   final void end(Ending how) {

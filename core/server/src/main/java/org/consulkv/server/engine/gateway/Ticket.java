@@ -12,11 +12,10 @@ import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.limits.overload.AdmissionQueue.Permit;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// The way of one request through [AdmissionControl]. The request waits in a queue at most once, so
-/// it is never refused after one of its operations has run.
+/// Tracks the permit of one request in [AdmissionControl]. A request that may have had an effect
+/// never waits for another permit, so it is never refused afterwards.
 ///
 /// The gateway releases the permit by itself, so that no front end can forget it. It does so when
 /// the request is neither in its front end's [Admission#admitted], which may start one operation
@@ -32,26 +31,29 @@ final class Ticket {
   private @Nullable Permit permit;
   private Ending ending = Ending.UNMEASURED;
 
-  /// The last queue that has admitted the request.
-  private @Nullable AdmissionQueue admittedBy;
-
+  private boolean isAdmitted;
+  private boolean hasHadEffect;
   private boolean hasWaited;
   private boolean isInGateway;
   private byte frontEndCalls;
 
   synchronized boolean isAdmitted() {
-    return admittedBy != null;
+    return isAdmitted;
   }
 
-  synchronized boolean isAdmittedBy(AdmissionQueue queue) {
-    return queue.equals(admittedBy);
+  synchronized boolean hasHadEffect() {
+    return hasHadEffect;
+  }
+
+  synchronized void markEffect() {
+    hasHadEffect = true;
   }
 
   /// Takes a permit if the request need not wait.
   boolean tryEnter(AdmissionQueue queue, CallerId caller) {
     Permit free = queue.tryAcquire(caller);
     if (free != null) {
-      hold(queue, free, false);
+      hold(free, false);
     }
     return free != null;
   }
@@ -63,15 +65,21 @@ final class Ticket {
       AdmissionQueue queue, CallerId caller, long bytes, BooleanSupplier isAbandoned) {
     return queue
         .acquire(caller, Math.min(bytes, MemoryBudget.SMALL_BYTES), isAbandoned)
-        .thenAccept(granted -> hold(queue, granted, true));
+        .thenAccept(granted -> hold(granted, true));
   }
 
-  private synchronized void hold(AdmissionQueue queue, Permit granted, boolean afterWait) {
-    Invariant.check(permit == null, "a request has two permits");
-    permit = granted;
-    admittedBy = queue;
-    hasWaited = afterWait;
-    isInGateway = true;
+  /// A front end may run operations side by side. They share the first permit.
+  private void hold(Permit granted, boolean afterWait) {
+    synchronized (this) {
+      isAdmitted = true;
+      isInGateway = true;
+      if (permit == null) {
+        permit = granted;
+        hasWaited = afterWait;
+        return;
+      }
+    }
+    granted.release(Ending.UNMEASURED);
   }
 
   /// Notes that the gateway continues the request, and will call [#end].
@@ -98,6 +106,12 @@ final class Ticket {
       ending = how;
     }
     release(executor, false);
+  }
+
+  /// As [#end], for a write whose command was applied. The next write may start at once, and need
+  /// not wait for the event loop of this one.
+  void endWrite(Ending how) {
+    end(how, Runnable::run);
   }
 
   /// Gives up the permit although the request continues, before it enters another queue.

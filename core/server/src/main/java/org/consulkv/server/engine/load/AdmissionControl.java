@@ -24,7 +24,7 @@ public record AdmissionControl(
   public static final Duration TARGET = Duration.ofMillis(200);
 
   /// Writes share the syncs and messages of the log, so fewer would be no faster.
-  private static final int MIN_WRITES = 32;
+  private static final int MIN_WRITES = 48;
 
   private static final int MIN_READS = 8;
 

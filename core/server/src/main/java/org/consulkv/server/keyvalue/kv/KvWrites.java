@@ -29,6 +29,8 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionQueries;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,6 +113,12 @@ public final class KvWrites {
       implements OfKey<KvOutcome>, RetryableAction<KvOutcome> {
     public Put(KvCommand.ValueWrite write) {
       this(write, Duration.ZERO, false, null, "");
+    }
+
+    /// The acquisition may still be in the log, so the lock need not be held yet.
+    @Override
+    public boolean hasPriority(Context context) {
+      return write instanceof KvCommand.Unlock unlock && isSession(context, unlock.session());
     }
 
     /// Others wait for the release of a lock that is held.
@@ -319,5 +327,11 @@ public final class KvWrites {
       default ->
           throw new IllegalStateException("unexpected outcome of a key-value command: " + outcome);
     };
+  }
+
+  public static boolean isSession(Context context, String id) {
+    return SessionId.parse(id)
+        .flatMap(known -> SessionQueries.info(context.snapshot(), WatchSet.NONE, known).value())
+        .isPresent();
   }
 }

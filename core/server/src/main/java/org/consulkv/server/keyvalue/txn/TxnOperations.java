@@ -25,6 +25,8 @@ import org.consulkv.state.txn.TxnOutcome.Failure;
 
 /// The operations of transactions. A denied part is no error: it rolls the transaction back.
 public final class TxnOperations {
+  private static final int MAX_PRIORITY_KEYS = 4;
+
   private TxnOperations() {}
 
   /// Applies all parts or none. One that only reads runs on any server, after a barrier.
@@ -52,21 +54,24 @@ public final class TxnOperations {
           && KvWrites.isHeldBy(context, op.key(), op.session());
     }
 
+    /// One such part does not give priority to a bulk write of keys.
     @Override
     public boolean hasPriority(Context context) {
+      List<TxnOp> parts = transaction.operations();
       return isEssential(context)
-          || transaction.operations().stream().anyMatch(part -> isLoss(part, context));
+          || (parts.stream().filter(TxnOp.KvOp.class::isInstance).count() <= MAX_PRIORITY_KEYS
+              && parts.stream().anyMatch(part -> releasesOrFails(part, context)));
     }
 
     /// Whether a part gives something up, or is bad news.
-    private static boolean isLoss(TxnOp part, Context context) {
+    private static boolean releasesOrFails(TxnOp part, Context context) {
       return switch (part) {
         case TxnOp.KvOp op ->
-            op.verb() == KvVerb.UNLOCK && KvWrites.isHeldBy(context, op.key(), op.session());
+            op.verb() == KvVerb.UNLOCK && KvWrites.isSession(context, op.session());
         case TxnOp.NodeOp op -> deletes(op.verb());
         case TxnOp.ServiceOp op -> deletes(op.verb());
         case TxnOp.CheckOp op ->
-            deletes(op.verb()) || CatalogWrites.isBadNews(context, op.check().node(), op.check());
+            deletes(op.verb()) || CatalogWrites.failsCheck(context, op.check().node(), op.check());
         default -> false;
       };
     }

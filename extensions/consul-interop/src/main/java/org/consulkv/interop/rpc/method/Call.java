@@ -1,6 +1,7 @@
 package org.consulkv.interop.rpc.method;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -69,11 +70,14 @@ final class Call extends CallRequest implements Admission {
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
           new DefaultThreadFactory("consul-calls", true));
 
+  private static final EventExecutor ESSENTIAL_LOOP =
+      new DefaultEventExecutor(new DefaultThreadFactory("consul-renewals", true));
+
   final Methods methods;
   final long startNanos;
 
   final RunningCall running = new RunningCall();
-  final EventExecutor loop = LOOPS.next();
+  final EventExecutor loop;
   private final CallAllowance allowance = CallAllowance.current();
   private final RequestTrace trace;
   private @Nullable Envelope envelope;
@@ -88,6 +92,7 @@ final class Call extends CallRequest implements Admission {
   Call(Methods methods, Method method, ConsulCall sent) {
     super(method, sent);
     this.methods = methods;
+    loop = method.isEssential() ? ESSENTIAL_LOOP : LOOPS.next();
     startNanos = agent().router().nanos();
     // Reads wait for changes, and the methods of operators take long by design.
     trace = method.writes && !method.isForOperators() ? RequestTrace.ofCall() : RequestTrace.NONE;
@@ -139,7 +144,7 @@ final class Call extends CallRequest implements Admission {
         Envelope.of(secret(), address(), loop)
             .with(new Envelope.Records(trail, trace, charge))
             .with(new Envelope.Target(datacenter(), agent().router()::knows, false))
-            .with(method.isEssential() ? Priority.HIGH : Priority.OF_OPERATION)
+            .with(method.hasPriority() ? Priority.HIGH : Priority.OF_OPERATION)
             .with(new Envelope.Sender(true, 0, methods.endsStaleWait))
             .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
             .guardedBy(this::requireRoom);

@@ -1,6 +1,7 @@
 package org.consulkv.interop.rpc.method;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -18,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: changed only while the table of methods is built, and then read by any thread.
 final class Method {
+  private static final Set<String> OF_SYNC =
+      Set.of(
+          "Catalog.Register",
+          "Catalog.NodeServices",
+          "Catalog.NodeServiceList",
+          "Health.NodeChecks");
+
   /// Room for long keys and filters. Longer requests need a token with permissions.
   static final int REQUEST_BYTES = 64 << 10;
 
@@ -131,7 +139,13 @@ final class Method {
     return this;
   }
 
-  /// Whether calls have priority, whatever their operation is.
+  /// Whether calls have priority, whatever their operation is. That includes the whole sync of an
+  /// agent, which reports no failed check until it has read its node.
+  boolean hasPriority() {
+    return isEssential() || OF_SYNC.contains(name);
+  }
+
+  /// Whether calls must not wait for others to be decoded.
   boolean isEssential() {
     return isHeartbeat || isForOperators();
   }
