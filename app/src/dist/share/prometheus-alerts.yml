@@ -93,6 +93,15 @@ groups:
           summary: The average write latency is above 250 ms.
           guide: docs/guides/monitoring.md#consulslowwrites
 
+      # The window bridges the pauses of an overload that comes and goes. One of less than a minute does not fire.
+      - alert: ConsulOverloaded
+        expr: max by (job) (max_over_time(consul_admission_overloaded[1m])) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: Agents refuse requests because of an overload.
+          guide: docs/guides/monitoring.md#consuloverloaded
+
       - alert: ConsulDataDiffers
         expr: max by (job) (consul_autopilot_replicas_differing) > 0
         for: 1m

@@ -557,3 +557,21 @@ tests:
             exp_annotations:
               summary: More services are failing than the metrics can name.
               guide: docs/guides/monitoring.md#consulfailingservicesomitted
+
+  - name: a short overload, and later one that comes and goes
+    interval: 15s
+    input_series:
+      - series: 'consul_admission_overloaded{job="consul-kv",instance="a",queue="writes"}'
+        values: 1 1 1 0x16 1 1 0 0 1 1 0 0 1 1 0 0 1 0x20
+      - series: 'consul_admission_overloaded{job="consul-kv",instance="a",queue="reads"}'
+        values: 0x53
+    alert_rule_test:
+      - { alertname: ConsulOverloaded, eval_time: 2m, exp_alerts: [] }
+      - alertname: ConsulOverloaded
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv }
+            exp_annotations:
+              summary: Agents refuse requests because of an overload.
+              guide: docs/guides/monitoring.md#consuloverloaded
+      - { alertname: ConsulOverloaded, eval_time: 10m, exp_alerts: [] }

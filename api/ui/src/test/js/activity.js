@@ -28,6 +28,15 @@ async function replaceResponse(page, test, response) {
 }
 
 export function activityTests() {
+  browserTest("shows the length and the heaviest callers of an overload", async (page, test) => {
+    const [From, To] = [3, 1].map((minutes) => new Date(Date.now() - minutes * MINUTE).toISOString());
+    const Reason = "refused 7 writes; heaviest callers: 10.0.0.9 (80/s)";
+    await replaceLog(page, test, [{ ago: MINUTE / 2, Kind: "overload", Node: "s1", From, To, Failure: true, Reason }]);
+    await visit(page, "activity");
+    await see(page, "Server s1 was overloaded for 2");
+    await see(page, Reason);
+  });
+
   browserTest("shows live that a failure followed the change of a key", async (page, test) => {
     test.after(() => agent.put("catalog/deregister", { Node: "ams-app-1", ServiceID: "notifier-1" }));
     test.after(() => agent.call("DELETE", "kv/notifier/host"));

@@ -6,9 +6,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.overload.AdmissionQueue;
+import org.consulkv.limits.overload.AdmissionQueue.Permit;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -66,6 +71,44 @@ class DoctorOnAgentsTest {
             .containsOnlyOnce("s3 at 127.0.0.1:")
             .doesNotContain("NOT EXAMINED", "vitals", "/127.0.0.1");
       }
+    }
+  }
+
+  @Test
+  void theToolsOfTheOperatorAnswerWhileNoOrdinaryRequestCanStart() throws IOException {
+    String settings =
+        """
+         acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }
+        """;
+    try (var cluster = new TestCluster(folder)) {
+      List<TestAgent> agents =
+          List.of(
+              cluster.start("s1", PAIR + settings),
+              cluster.start("s2", PAIR + settings),
+              cluster.start("c", TestCluster.CLIENT + settings));
+      for (TestAgent asked : agents) {
+        Await.until(() -> doctor(asked, "-token=root").contains("healthy voters: 2 of 2"));
+      }
+      List<Permit> permits = new ArrayList<>();
+      for (TestAgent each : agents) {
+        for (AdmissionQueue queue : each.agent.admission().byName().values()) {
+          for (int i = 0; queue.status().running() < queue.status().limit(); i++) {
+            Optional.ofNullable(queue.tryAcquire(CallerId.ofToken("t" + i)))
+                .ifPresent(permits::add);
+          }
+        }
+      }
+
+      for (TestAgent asked : agents) {
+        assertThat(doctor(asked, "-token=root"))
+            .contains("Examined:")
+            .doesNotContain("NOT EXAMINED");
+        assertThat(asked.consul("operator", "top", "-token=root"))
+            .contains("Master Token", "(total)")
+            .doesNotContain("Skipped");
+        assertThat(asked.get("/v1/agent/metrics?token=root")).contains("admission.overloaded");
+      }
+      permits.forEach(permit -> permit.release(AdmissionQueue.Ending.UNMEASURED));
     }
   }
 

@@ -45,6 +45,8 @@ import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
 import org.consulkv.runtime.diagnostics.ForeignMembers;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
+import org.consulkv.runtime.diagnostics.OverloadMonitor;
+import org.consulkv.runtime.diagnostics.OverloadRows;
 import org.consulkv.runtime.diagnostics.ServerLinks;
 import org.consulkv.runtime.diagnostics.TokenProbe;
 import org.consulkv.runtime.driver.AgentDrivers;
@@ -253,6 +255,7 @@ record ClusterNode(
     operations.add(AclReplication.OPERATIONS);
     operations.add(QueryFailover.OPERATIONS);
     operations.add(ClusterUpgrade.OPERATIONS);
+    operations.add(List.of(OverloadRows.OPERATION));
     return operations;
   }
 
@@ -317,6 +320,7 @@ record ClusterNode(
       Supplier<List<MonitoredCertificate>> certificates,
       List<Extension> extensions,
       IntSupplier refusedRegistrations,
+      OverloadMonitor overloads,
       Clock clock) {
     var diagnostics =
         new DiagnosticsCollector(
@@ -330,7 +334,8 @@ record ClusterNode(
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
             new CertificateProbe(tls()::certificateExpiry, certificates),
-            refusedRegistrations);
+            refusedRegistrations,
+            overloads);
     diagnostics.addTo(rpcMethods.behind(RequestGate.opened())); // also while the server starts
     return diagnostics;
   }

@@ -32,6 +32,7 @@ import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.KeyringOperations;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.registry.local.LocalService;
 import org.consulkv.registry.local.LocalState;
@@ -47,6 +48,8 @@ import org.consulkv.routing.tls.NodeClaims;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
+import org.consulkv.runtime.diagnostics.OverloadMonitor;
+import org.consulkv.runtime.diagnostics.OverloadRows;
 import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.self.AgentSelfBuilder;
@@ -80,6 +83,7 @@ public final class RunningAgent implements Agent {
   private final DatacenterKeyrings keyrings;
   private final Diagnostics diagnostics;
   private final ClusterLoad load;
+  private final PeriodicTask overloadSampling;
 
   private final Views views;
   private final ViewPersistence viewPersistence;
@@ -131,6 +135,21 @@ public final class RunningAgent implements Agent {
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
 
+    Optional<OverloadRows> rows = node.server().map(it -> new OverloadRows(it, node.operations()));
+    var overloads =
+        new OverloadMonitor(
+            admission(),
+            () -> rows.map(OverloadRows::callers).orElse(List.of()),
+            episode -> rows.ifPresent(it -> it.add(episode)),
+            metrics,
+            dependencies.clock());
+    overloadSampling =
+        PeriodicTask.every(
+                "overload_monitor",
+                dependencies.timers(),
+                OverloadMonitor.INTERVAL,
+                overloads::sample)
+            .on(dependencies.resources().blocking());
     diagnostics =
         node.startDiagnostics(
             this::config,
@@ -138,6 +157,7 @@ public final class RunningAgent implements Agent {
             this::certificates,
             this.extensions,
             local.state()::refusedCount,
+            overloads,
             dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
     views =
@@ -246,6 +266,8 @@ public final class RunningAgent implements Agent {
             agent, dependencies.clock(), dependencies.timers(), dependencies.randomSource());
       }
       agent.registerGauges();
+      rollback.add(agent.overloadSampling::close);
+      agent.overloadSampling.startAfter(OverloadMonitor.INTERVAL);
       // Renewals are not refused, but those on new connections may not get through.
       ExpiryGuard expiry = agent.resources().expiry();
       agent.admission().duringOverload(_ -> expiry.missed(Duration.ZERO));
@@ -526,6 +548,7 @@ public final class RunningAgent implements Agent {
   @Override
   public void close() {
     SERVER_LOG.info("shutting down server");
+    overloadSampling.close();
     viewPersistence.close();
     views.close();
     extensions.reversed().forEach(Extension::close);

@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.server.cluster.activity.ReportOverload;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.activity.Servers;
 import org.consulkv.testkit.machine.Await;
@@ -148,6 +150,17 @@ class ActivityRoutesTest {
     assertThat(rows(api.token("operator = \"read\""), ""))
         .containsExactly("leader/s//", "voters///");
     assertThat(rows("", "")).isEmpty();
+  }
+
+  @Test
+  void onlyOperatorsSeeAnOverloadBecauseItNamesCallers() throws IOException {
+    api.server
+        .gateway()
+        .execute(Envelope.ofSystem(), new ReportOverload("s", 1, 2, "10.0.0.9"))
+        .join();
+
+    assertThat(rows(api.token("operator = \"read\""), "")).containsExactly("overload/s//");
+    assertThat(rows(api.token("node_prefix \"\" { policy = \"read\" }"), "node=s")).isEmpty();
   }
 
   @Test

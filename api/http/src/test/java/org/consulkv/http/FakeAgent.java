@@ -317,7 +317,10 @@ final class FakeAgent implements Agent {
             "",
             List.of(),
             0,
-            false);
+            false,
+            0,
+            0,
+            0);
     return new Diagnostics() {
       @Override
       public String loading() {

@@ -58,6 +58,9 @@ public final class StateVersion {
   /// A new or recovered cluster does not repeat the ids of another one's activity log. Since 2.2.0.
   public static final int UNIQUE_ACTIVITY_IDS = 4;
 
+  /// The activity log has rows for the overloads of servers. Since 2.2.0.
+  public static final int OVERLOAD_ACTIVITY = 4;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 3;

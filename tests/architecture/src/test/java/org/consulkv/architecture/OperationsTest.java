@@ -76,6 +76,9 @@ class OperationsTest {
           entry(
               "runtime.diagnostics.DiagnosticsCollector",
               "reports the state of components to consul doctor"),
+          entry(
+              "runtime.diagnostics.OverloadRows",
+              "reports the callers of its own server, once the state version allows it"),
           entry("telemetry.server.LeaderContactMetrics", "reports autopilot's view as metrics"),
           entry(
               "runtime.server.GracefulShutdown",

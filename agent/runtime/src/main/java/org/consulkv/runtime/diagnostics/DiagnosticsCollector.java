@@ -54,6 +54,7 @@ public final class DiagnosticsCollector implements Diagnostics {
   private final TokenProbe tokens;
   private final CertificateProbe certificates;
   private final IntSupplier refusedRegistrations;
+  private final OverloadMonitor overloads;
   private final Optional<DiskProbe> disk;
 
   /// A disk that hangs would pin the carrier of a virtual thread.
@@ -74,7 +75,9 @@ public final class DiagnosticsCollector implements Diagnostics {
       ServerLinks links,
       TokenProbe tokens,
       CertificateProbe certificates,
-      IntSupplier refusedRegistrations) {
+      IntSupplier refusedRegistrations,
+      OverloadMonitor overloads) {
+    this.overloads = overloads;
     this.config = config;
     this.server = server;
     this.foreignMembers = foreignMembers;
@@ -200,6 +203,7 @@ public final class DiagnosticsCollector implements Diagnostics {
     CompletableFuture<Boolean> open = inTime(tokens.isOpenWithoutToken(), false);
     CompletableFuture<List<Certificate>> expiries = inTime(listCertificates(now), List.of());
     CompletableFuture.allOf(expiries, reached, measured, agentToken, dnsToken, open).join();
+    Optional<OverloadMonitor.Episode> overload = overloads.latest();
     return new AgentDiagnostics(
         now.node().name(),
         server.isPresent(),
@@ -220,7 +224,10 @@ public final class DiagnosticsCollector implements Diagnostics {
         links.cluster().joinError(),
         ownFaults(),
         refusedRegistrations.getAsInt(),
-        now.agentless().enabled());
+        now.agentless().enabled(),
+        overload.map(it -> it.start().toEpochMilli()).orElse(0L),
+        overload.filter(it -> !it.isOverloaded()).map(it -> it.end().toEpochMilli()).orElse(0L),
+        overload.map(it -> it.totalRefused() + it.dropped()).orElse(0L));
   }
 
   /// Starts no second read while one hangs.

@@ -29,6 +29,16 @@ public enum CounterMetric implements Metric {
       "acl.token.cache_miss",
       "tokens",
       "Tokens whose permissions this server computed because they were not cached."),
+  ADMISSION_DROPPED(
+      "admission.dropped",
+      "requests",
+      "Requests that did not start because their caller had gone.",
+      "queue"),
+  ADMISSION_REFUSED(
+      "admission.refused",
+      "requests",
+      "Requests that were refused because the queue was overloaded, full or stalled.",
+      "queue"),
   AGENT_TASK_FAILED(
       "agent.task.failed",
       "failures",

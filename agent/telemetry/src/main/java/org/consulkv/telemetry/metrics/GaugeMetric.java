@@ -5,6 +5,14 @@ import java.util.List;
 /// The metrics that report a current value. See [Metric].
 @SuppressWarnings("ImmutableEnumChecker") // a definition is immutable
 public enum GaugeMetric implements Metric {
+  ADMISSION_LIMIT(
+      "admission.limit", "requests", "Requests that may run at the same time.", "queue"),
+  ADMISSION_OVERLOADED(
+      "admission.overloaded",
+      "0 or 1",
+      "1 while the queue is overloaded and refuses requests.",
+      "queue"),
+  ADMISSION_WAITING("admission.waiting", "requests", "Requests that wait for their turn.", "queue"),
   AGENT_TLS_CERT_EXPIRY(
       "agent.tls.cert.expiry",
       "seconds",

@@ -35,6 +35,15 @@ class MetricsReferenceTest {
       List.of(
           new Topic("Server health", "autopilot|server|members", "Only servers report these."),
           new Topic(
+              "Overload",
+              "admission",
+              "Consul has none of these. The label `queue` is `writes`, `reads` or `long-reads` for"
+                  + " what a server executes, and\n"
+                  + "`forwarded-writes` or `forwarded-reads` for what any agent sends to a server."
+                  + " See\n"
+                  + "[overload](../guides/rate-limits.md#see-an-overload). These counters are also"
+                  + " reported while they are 0."),
+          new Topic(
               "Callers",
               "callers",
               "Each server reports [its heaviest callers](../guides/rate-limits.md), and the sum of"

@@ -1,6 +1,8 @@
 package org.consulkv.cli.activity;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -75,6 +77,7 @@ public final class ActivityText {
       case "voters" ->
           "The voting servers are " + to + (from.isEmpty() ? "" : " (before: " + from + ")");
       case "restore" -> "A snapshot was restored";
+      case "overload" -> overload(row);
       case KeyChanges.KIND -> "Key " + key + " was " + to + by(row);
       case BusyKeys.KIND -> "Key " + key + " changes often; -key=" + key + " lists each change";
       case ActivityPage.GAP -> "Rows may be missing, because the log was full, off or replaced";
@@ -136,6 +139,18 @@ public final class ActivityText {
     return leaderless(row)
         .map(time -> elected + ", after " + rounded(time) + " without a leader")
         .orElse(from.isEmpty() ? elected : elected + ", after an unknown time without a leader");
+  }
+
+  /// The row is added some time after the end, so the sentence says how long ago that was.
+  private static String overload(JsonObject row) {
+    Instant end = Instant.parse(row.text("To"));
+    Duration length = Duration.between(Instant.parse(row.text("From")), end);
+    Duration ago = Duration.between(end, OffsetDateTime.parse(row.text("Time")).toInstant());
+    return "Server "
+        + row.text("Node")
+        + " was overloaded for "
+        + rounded(length)
+        + (ago.isPositive() ? ", until " + rounded(ago) + " earlier" : "");
   }
 
   /// The time without a leader that this row has ended, if it is known.

@@ -106,6 +106,18 @@ class ActivityTest {
   }
 
   @Test
+  void printsTheLengthAndTheEndOfAnOverload() {
+    String overload =
+        "'Kind':'overload','Node':'s1','From':'2027-01-31T02:10:00Z','To':'2027-01-31T02:11:30Z',"
+            + "'Failure':true,'Reason':'refused 7 writes'";
+    agent.on(LOG, 200, page(1, "", row(12, overload))).on(HISTORY, 200, list());
+
+    assertThat(run())
+        .contains(
+            "03:12:00  Server s1 was overloaded for 1m30s, until 30s earlier: refused 7 writes");
+  }
+
+  @Test
   void printsOneLineForAKeyThatChangesAllTheTimeUnlessKeysAreSelected() {
     String changes =
         list(

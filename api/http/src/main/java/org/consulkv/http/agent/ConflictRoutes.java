@@ -17,6 +17,7 @@ public record ConflictRoutes(ReadHandler reading, Replacements local) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/internal/conflicts")
+        .mayHavePriority(_ -> true)
         .on("GET", Guard.OPERATOR_READ, this::ofCatalog)
         .describe(
             "listConflicts", "List conflicting registrations, for consul doctor", ApiType.OBJECT)

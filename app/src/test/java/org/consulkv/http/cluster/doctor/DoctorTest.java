@@ -95,6 +95,16 @@ class DoctorTest extends ExaminedCluster {
         new Case(
             "critical awaits-voters s3: lost-log-end (d); it waits for s1",
             t -> t.degraded("lost-log-end", "s1")),
+        new Case(
+            "critical overloaded s2 has been overloaded since 2029-12-31T23:00:00Z; refused"
+                + " requests: 7",
+            t -> t.server(1).put("OverloadStartMillis", NOW - HOUR).put("OverloadRefusals", 7)),
+        new Case(
+            "warning overloaded c was overloaded from 2029-12-31T23:00:00Z to 2029-12-31T23:55:00Z",
+            t ->
+                t.own
+                    .put("OverloadStartMillis", NOW - HOUR)
+                    .put("OverloadEndMillis", NOW - HOUR / 12)),
         new Case("critical files-damaged s3", t -> t.degraded("damaged-files")),
         new Case("critical disk-hung s3", t -> t.degraded("hung-disk")),
         new Case("critical disk-slow s3", t -> t.degraded("slow-disk")),
@@ -270,6 +280,12 @@ class DoctorTest extends ExaminedCluster {
         new Case(
             "a renewed certificate",
             t -> t.certificate().put("Renewed", true).put("ExpiresMillis", NOW + DAY)),
+        new Case(
+            "an overload ten minutes ago",
+            t ->
+                t.own
+                    .put("OverloadStartMillis", NOW - HOUR)
+                    .put("OverloadEndMillis", NOW - HOUR / 6)),
         new Case("a daily snapshot by hand", t -> t.backups(0, NOW - DAY)),
         new Case("a weekly schedule", t -> t.backups(7 * DAY, NOW - 6 * DAY)),
         new Case("the first snapshot is not due", t -> t.backups(DAY, 0)),

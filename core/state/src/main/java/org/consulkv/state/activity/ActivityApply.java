@@ -1,5 +1,6 @@
 package org.consulkv.state.activity;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
@@ -26,6 +27,7 @@ public final class ActivityApply {
       case ActivityCommand.Prune(long upToMillis, int limit) ->
           edit(txn, log -> log.prune(upToMillis, limit));
       case ActivityCommand.RecordServers servers -> edit(txn, log -> recordServers(log, servers));
+      case ActivityCommand.RecordOverload overload -> record(txn, transitionOf(overload));
     }
     return new Done();
   }
@@ -75,6 +77,17 @@ public final class ActivityApply {
     if (!now.voters().equals(before.voters())) {
       log.append(Transition.of(Subject.of(Kind.VOTERS, ""), before.voters(), now.voters()));
     }
+  }
+
+  private static Transition transitionOf(ActivityCommand.RecordOverload overload) {
+    var server = Subject.of(Kind.OVERLOAD, overload.node());
+    return Transition.of(server, time(overload.startMillis()), time(overload.endMillis()))
+        .because(overload.summary())
+        .asFailure(true);
+  }
+
+  private static String time(long millis) {
+    return Instant.ofEpochSecond(Math.floorDiv(millis, 1000)).toString();
   }
 
   private static boolean isWritable(Transaction txn) {

@@ -26,4 +26,15 @@ public sealed interface ActivityCommand extends Command {
       this(servers, leaderlessMillis, "");
     }
   }
+
+  /// Adds a row for an overload of a server that has ended.
+  ///
+  /// @param startMillis since 1970, as is `endMillis`
+  record RecordOverload(String node, long startMillis, long endMillis, String summary)
+      implements ActivityCommand {
+    @Override
+    public int requiredVersion() {
+      return StateVersion.OVERLOAD_ACTIVITY;
+    }
+  }
 }

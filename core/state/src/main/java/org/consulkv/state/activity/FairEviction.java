@@ -145,6 +145,7 @@ final class FairEviction {
     int at = depth - 1;
     return switch (subject.kind()) {
       case LEADER, VOTERS, RESTORE -> depth == 0 ? 'c' : END;
+      case OVERLOAD -> depth == 0 ? 'o' : END;
       case KEY, LOCK -> depth == 0 ? 'k' : at < subject.key().length() ? subject.key().at(at) : END;
       case CHECK, MAINTENANCE, INSTANCE, NODE -> {
         String service = subject.service();

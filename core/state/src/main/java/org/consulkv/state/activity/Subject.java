@@ -24,7 +24,9 @@ public record Subject(
     LOCK,
     LEADER,
     VOTERS,
-    RESTORE;
+    RESTORE,
+    /// A time in which a server has refused requests.
+    OVERLOAD;
 
     /// Whether the subject is the cluster itself.
     public boolean isOfCluster() {

@@ -6,7 +6,8 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.StatusHistory;
 
 /// A change of a [Subject] from one state to another. States are the constants of this class, the
-/// statuses of checks, and for the cluster the names of servers.
+/// statuses of checks, for the cluster the names of servers, and for an overload its start and end
+/// in RFC 3339 format.
 ///
 /// @param from empty if the subject is new
 /// @param isFailure whether somebody should be alerted

@@ -289,6 +289,17 @@ class ActivityApplyTest {
   }
 
   @Test
+  void recordsAnOverloadAsAFailureWithItsStartAndEnd() {
+    var overload = new ActivityCommand.RecordOverload("s1", 1500, 61_000, "refused 7 writes");
+
+    driver.apply(overload);
+
+    assertThat(news())
+        .containsExactly("overload 1970-01-01T00:00:01Z>1970-01-01T00:01:01Z (refused 7 writes)!");
+    assertThat(overload.requiredVersion()).isGreaterThan(StateVersion.OF_PREVIOUS_RELEASE);
+  }
+
+  @Test
   void storesNothingBeforeItsStateVersion() {
     driver = new TestStore(StateVersion.ACTIVITY - 1);
 

@@ -108,6 +108,7 @@ public record OperationExample(
           case "maintenance.redeem" -> action(ownNode, "", 1, node, 2, "ticket", 4, "error");
           case "members.is-agent" -> action("operator = \"write\"", "", 1, node);
           case "node.fence" -> action(ownNode, "", 1, node);
+          case "overload.report" -> action("operator = \"write\"", "", 1, node, 4, "summary");
           case "query.execute" -> read(READ, ADDRESS, 1, "q", 2, Message.of());
           case "query.fail-over" ->
               read(

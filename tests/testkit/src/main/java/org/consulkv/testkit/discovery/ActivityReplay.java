@@ -70,7 +70,7 @@ public final class ActivityReplay {
     String owner() {
       return switch (kind) {
         case "key", "lock" -> name;
-        case "leader", "voters", "restore" -> "";
+        case "leader", "voters", "restore", "overload" -> "";
         default -> node + "/" + name;
       };
     }
@@ -150,6 +150,7 @@ public final class ActivityReplay {
           case "key" -> OF_NEW_CHECK.contains(last) && row.from().equals("starting");
           case "maintenance" -> last.isEmpty() && row.from().equals("off");
           case "lock" -> true; // acquiring it has no row
+          case "overload" -> true; // it has times in place of states
           default -> false;
         };
   }

@@ -101,7 +101,10 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("JoinError")
           .field("Faults")
           .field("RefusedRegistrations")
-          .field("Agentless");
+          .field("Agentless")
+          .field("OverloadStartMillis")
+          .field("OverloadEndMillis")
+          .field("OverloadRefusals");
   private static final JsonMapping<ServerDiagnostics> SERVER =
       JsonMapping.of(ServerDiagnostics.class)
           .field("Node")

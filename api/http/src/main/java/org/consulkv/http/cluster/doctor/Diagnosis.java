@@ -90,6 +90,7 @@ final class Diagnosis {
       String node = agent.text("Node");
       report.examined(node);
 
+      ServerFaults.overload(agent, report);
       replica(node, agent.object("Replica"));
       // A repair says nothing about the disk, and never ends on one that fails.
       if (!degraded.containsKey(node) || degraded.get(node) == Problem.SERVER_REPAIRING) {
@@ -537,7 +538,7 @@ final class Diagnosis {
         : String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1L << 30));
   }
 
-  private static String time(long millis) {
+  static String time(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

@@ -105,6 +105,13 @@ enum Problem {
       If this lasts, save the output of "consul debug" on that server for a bug report, and \
       restart it.\
       """),
+  OVERLOADED(
+      "An agent refuses requests because of an overload, or did so recently",
+      """
+      Run "consul operator top" to find the heaviest callers; after the overload, "consul \
+      activity" names them. Then follow "Rate limits and overload" in the guides. A restart does \
+      not help.\
+      """),
   SERVER_UNHEALTHY(
       "A server does not keep up with the leader",
       """

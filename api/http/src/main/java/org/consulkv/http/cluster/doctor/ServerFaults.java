@@ -1,11 +1,14 @@
 package org.consulkv.http.cluster.doctor;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Turns the faults that agents have recognized by themselves into findings.
 final class ServerFaults {
+  private static final Duration RECENT_OVERLOAD = Duration.ofMinutes(10);
+
   private ServerFaults() {}
 
   /// Reports each degraded server once, and returns the problems by node name. Every server knows
@@ -33,6 +36,26 @@ final class ServerFaults {
           awaited.isEmpty() ? evidence : evidence + "; it waits for " + String.join(", ", awaited));
     });
     return problems;
+  }
+
+  /// Reports an agent that is overloaded, or has been recently.
+  static void overload(Fact agent, Report report) {
+    long start = agent.number("OverloadStartMillis");
+    long end = agent.number("OverloadEndMillis");
+    String node = agent.text("Node");
+    String refused = "; refused requests: " + agent.number("OverloadRefusals");
+    if (start > 0 && end == 0) {
+      report.add(
+          Report.Severity.CRITICAL,
+          Problem.OVERLOADED,
+          node + " has been overloaded since " + Diagnosis.time(start) + refused);
+    } else if (end > 0 && agent.number("TimeMillis") - end < RECENT_OVERLOAD.toMillis()) {
+      String times = Diagnosis.time(start) + " to " + Diagnosis.time(end);
+      report.add(
+          Report.Severity.WARNING,
+          Problem.OVERLOADED,
+          node + " was overloaded from " + times + refused);
+    }
   }
 
   /// @param fault the cause of a server's condition, or a word of `/v1/internal/faults`

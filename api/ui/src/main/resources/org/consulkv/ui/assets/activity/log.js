@@ -13,7 +13,8 @@ import { ANY_SERVER } from "../health/health.js";
  * @property {number} ID
  * @property {number} Index
  * @property {string} Time
- * @property {"check" | "key" | "maintenance" | "instance" | "node" | "lock" | "leader" | "voters" | "restore"} Kind
+ * @property {"check" | "key" | "maintenance" | "instance" | "node" | "lock" | "leader" | "voters" | "restore"
+ *   | "overload"} Kind
  * @property {string} Node
  * @property {string} ServiceName
  * @property {string} ServiceID

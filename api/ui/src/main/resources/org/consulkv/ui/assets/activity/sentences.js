@@ -1,7 +1,7 @@
 // The events of a timeline as sentences.
 import { html, nothing } from "lit";
 import { icon } from "../components/icons.js";
-import { span } from "../core/format.js";
+import { span, timeOfDay } from "../core/format.js";
 import { link } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { isUnreachable } from "../health/causes.js";
@@ -93,6 +93,11 @@ function ofRow(row, lasted) {
     }
     case "voters":
       return { mark: mark("servers"), text: `The voters are now ${To}`, detail: From && `Before: ${From}` };
+    case "overload": {
+      const [start, end] = [Date.parse(From), Date.parse(To)];
+      const times = `for ${span(end - start)}, from ${timeOfDay(start)} to ${timeOfDay(end)}`;
+      return { mark: mark("critical"), text: html`Server ${node(row.Node)} was overloaded ${times}` };
+    }
     default:
       return { mark: mark("snapshots"), text: "A snapshot was restored" };
   }

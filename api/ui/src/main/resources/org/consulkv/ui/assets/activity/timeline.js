@@ -169,6 +169,9 @@ export class Timeline {
       }
       case "leader":
         return this.#addElection(row, time);
+      case "overload":
+        this.#lane("cluster", "Overloads").marks.push({ time: Date.parse(From), shape: "failure", text: row.Node });
+        return undefined;
       default:
         this.#lane("cluster", "Leader").marks.push({
           time,

@@ -34,7 +34,8 @@ final class ActivityVisibility {
       case KEY -> ofKey(caller, row, toSeeName, CatalogPermissions.mayReadNode(caller, node));
       case LOCK ->
           ofKey(caller, row, toSeeName, caller.allows(Resource.SESSION, Access.READ, node));
-      case LEADER, VOTERS, RESTORE -> caller.allows(Resource.OPERATOR, Access.READ) ? row : null;
+      case LEADER, VOTERS, RESTORE, OVERLOAD ->
+          caller.allows(Resource.OPERATOR, Access.READ) ? row : null;
     };
   }
 

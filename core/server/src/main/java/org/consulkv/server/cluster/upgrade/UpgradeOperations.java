@@ -15,6 +15,12 @@ public final class UpgradeOperations {
   private UpgradeOperations() {}
 
   public record Status() implements Action<UpgradeStatus> {
+    /// The doctor asks for it, also during an overload.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     @Override
     public boolean isQuery() {
       return true;

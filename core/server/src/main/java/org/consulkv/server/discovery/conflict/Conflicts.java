@@ -76,6 +76,12 @@ public record Conflicts(List<Series> contested, List<Duplicate> duplicates, bool
   /// Finds the conflicts in the catalog. Only the leader has seen the replacements, and only those
   /// that it has written itself.
   public record Find() implements Read<Conflicts> {
+    /// The doctor asks for it, also during an overload.
+    @Override
+    public boolean hasPriority(Context context) {
+      return true;
+    }
+
     @Override
     public Placement placement() {
       return Placement.LEADER;
