@@ -145,7 +145,8 @@ public final class RequestForwarder implements Forwarder {
       return null;
     }
     CallerId caller = RequestBudget.knownCallerId(request);
-    RuntimeException refusal = queue.refuseOnArrival(caller);
+    RuntimeException refusal =
+        queue.refuseOnArrival(caller, () -> request.exchange().hasClientGivenUp(0));
     if (refusal != null) {
       gateway.countRefusedWrite(caller);
     }

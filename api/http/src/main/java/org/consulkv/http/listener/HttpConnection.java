@@ -296,9 +296,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   /// Sends a response and continues with the next request.
   @Override
   public void respond(ClientExchange exchange, Response reply) {
-    boolean last = endsWith(exchange) || reply.closes();
+    boolean last = endsWith(exchange) || reply.closes() || isOneTooMany(exchange, reply);
     listener.encoder().write(channel, exchange, reply, !last);
     finish(exchange, last);
+  }
+
+  /// Whether even a refusal was slow, because the loop has more connections than it can serve in
+  /// time. With fewer, it can, and the kernel turns the other clients away at no cost.
+  private boolean isOneTooMany(ClientExchange exchange, Response reply) {
+    return listener.isOverloaded()
+        && (reply.status() == 503 || reply.status() == 429)
+        && queue.isEmpty()
+        && exchange.sinceArrival().compareTo(HttpLimits.SLOW_REFUSAL) >= 0;
   }
 
   private boolean endsWith(ClientExchange exchange) {

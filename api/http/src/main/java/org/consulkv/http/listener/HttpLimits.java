@@ -88,16 +88,20 @@ public final class HttpLimits {
   /// are closed at once, so their clients may see a reset instead of the response.
   public static final int MAX_LINGERING_REFUSALS = 256;
 
+  /// A refusal under overload takes longer only if the event loop is late.
+  static final Duration SLOW_REFUSAL = Duration.ofMillis(300);
+
   /// No client gives up on a request sooner.
   static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(100);
 
   /// Size of the queue of connections that were not accepted yet (`listen` backlog).
   public static final int BACKLOG = 4096;
 
-  /// The same under overload. A long queue would hold only connections whose clients give up before
-  /// they are accepted, and each of these comes back with a new one. This one is accepted in time
-  /// even by a busy loop, so its clients get an answer and keep their connections.
-  static final int OVERLOAD_BACKLOG = 128;
+  /// The [#BACKLOG] and the [#ACCEPTS] under overload. A long queue would hold only connections
+  /// whose clients give up before they are accepted, and each of these comes back with a new one.
+  /// These few are accepted in the next round of the loop, and keep that round short. So their
+  /// clients get an answer in time, and keep their connections.
+  static final int OVERLOAD_BACKLOG = 32;
 
   /// Connections that are accepted in one round of an event loop. It is more than one address may
   /// open by default, so that no client waits many rounds of a busy loop behind them.

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DuplexChannel;
@@ -157,20 +158,29 @@ public final class HttpListener implements AutoCloseable {
     maxConnectionsPerClient = limit;
   }
 
+  boolean isOverloaded() {
+    return hasShortBacklog.get();
+  }
+
   /// Shortens the queue of new connections while the agent is overloaded.
   public void setOverloaded(boolean isOverloaded) {
     if (hasShortBacklog.getAndSet(isOverloaded) == isOverloaded) {
       return;
     }
     int backlog = isOverloaded ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.BACKLOG;
+    int accepts = isOverloaded ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.ACCEPTS;
     for (Channel listening : bound) {
       if (listening.isActive()) { // on its loop, so that the descriptor is not closed meanwhile
-        listening.eventLoop().execute(() -> setBacklog(listening, backlog));
+        listening.eventLoop().execute(() -> setBacklog(listening, backlog, accepts));
       }
     }
   }
 
-  private static void setBacklog(Channel listening, int backlog) {
+  private static void setBacklog(Channel listening, int backlog, int accepts) {
+    listening
+        .config()
+        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+        .maxMessagesPerRead(accepts);
     try {
       SocketTransport.setBacklog(listening, backlog);
     } catch (IOException e) {

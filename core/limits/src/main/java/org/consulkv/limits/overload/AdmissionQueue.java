@@ -157,9 +157,9 @@ public final class AdmissionQueue {
       if (!hasRoomFor(bucketOf(caller))) {
         limit.reached(waiter.sinceNanos);
       }
-      RuntimeException full = refuseOnArrival(caller);
-      if (full != null) {
-        return CompletableFuture.failedFuture(full);
+      if (isLastInTurn(caller)) {
+        countRefusal(waiter.sinceNanos);
+        return CompletableFuture.failedFuture(refusal.of(isHeavy(caller)));
       }
       if (!memory.tryReserve(caller, waiter.bytes)) {
         countRefusal(waiter.sinceNanos);
@@ -181,12 +181,21 @@ public final class AdmissionQueue {
 
   /// Returns the error with which [#acquire] would fail at once because of an overload, and counts
   /// the request as refused. Returns null, and changes nothing, if it may wait.
-  public synchronized @Nullable RuntimeException refuseOnArrival(CallerId caller) {
-    if (!isFull() || lastStart[bucketOf(caller)] < turns.last().lastStart) {
+  public synchronized @Nullable RuntimeException refuseOnArrival(
+      CallerId caller, BooleanSupplier isAbandoned) {
+    if (isLastInTurn(caller)) {
+      countRefusal(clock.nanos());
+    } else if (isAbandoned.getAsBoolean()) {
+      countDrop();
+    } else {
       return null;
     }
-    countRefusal(clock.nanos());
     return refusal.of(isHeavy(caller));
+  }
+
+  /// Whether the queue is full of callers that have waited longer for a permit.
+  private boolean isLastInTurn(CallerId caller) {
+    return isFull() && lastStart[bucketOf(caller)] >= turns.last().lastStart;
   }
 
   /// As many requests as may run are started in about the target time.
@@ -289,10 +298,14 @@ public final class AdmissionQueue {
     return () -> waiter.result.complete(permit);
   }
 
-  private Runnable drop(Waiter waiter) {
+  private void countDrop() {
     dropped++;
     detector.refused(clock.nanos());
     detector.lost();
+  }
+
+  private Runnable drop(Waiter waiter) {
+    countDrop();
     return refuse(waiter);
   }
 
