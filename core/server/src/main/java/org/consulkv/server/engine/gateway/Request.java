@@ -7,6 +7,7 @@ import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
@@ -41,10 +42,17 @@ abstract sealed class Request implements Admission permits ActionRequest, ReadRe
   final boolean takePermit(AdmissionQueue queue, Context context) {
     Ticket ticket = envelope.ticket();
     return !envelope.needsAdmission()
+        || preparesWrite()
         || ticket.isAdmitted()
         || ticket.hasHadEffect()
         || ticket.tryEnter(queue, context.caller().id())
         || operation().hasPriority(context);
+  }
+
+  /// A request gets one permit, which must go to its write. A step before that would return it at
+  /// once, and the write would then run without one.
+  private boolean preparesWrite() {
+    return operation() instanceof Action<?> action && !action.isQuery() && !action.hasEffect();
   }
 
   final void end(Ending how) {
