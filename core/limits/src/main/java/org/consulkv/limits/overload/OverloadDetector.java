@@ -12,7 +12,9 @@ import java.time.Duration;
 /// - One request in twenty was lost: its caller gave up, or the next server refused it. In the
 ///   interval before, that was so too, or the queue has grown.
 /// - The queue has grown in three intervals, and is too long to be worked off within [#BURST]. This
-///   covers callers whose timeouts are invisible, as behind a proxy that keeps its connection.
+///   covers callers whose timeouts are invisible, as behind a proxy that keeps its connection. Only
+///   growth beyond its recent peak counts, because patient callers return one after another when an
+///   election has ended.
 ///
 /// A queue in which nothing ends is stalled, as in an election. Refusing would not shorten that, so
 /// the interval starts again.
@@ -28,6 +30,9 @@ final class OverloadDetector {
   private static final Duration BURST = Duration.ofSeconds(2);
   private static final Duration STALL = Duration.ofSeconds(1);
 
+  /// How long a peak is remembered; longer than an election and the return of its callers.
+  private static final Duration RECENT = Duration.ofSeconds(15);
+
   /// Fewer losses are chance.
   private static final int MIN_LOST = 5;
 
@@ -38,8 +43,13 @@ final class OverloadDetector {
   private long lastRefusalNanos;
   private long lastEndNanos;
 
+  /// The most requests that were open at a time, recently and since the last overload.
+  private int peak;
+
+  private long peakNanos;
+
   private long intervalStartNanos;
-  private int openAtStart;
+  private int peakAtStart;
   private int badIntervals;
   private long ended;
   private long lost;
@@ -67,6 +77,7 @@ final class OverloadDetector {
   /// @param open the requests that wait or run
   void observe(long delayNanos, int open, long nowNanos) {
     long nanos = nowNanos - intervalStartNanos;
+    notePeak(open, nowNanos);
     if (isOverloaded) {
       isOverloaded = nowNanos - lastRefusalNanos < CALM.toNanos();
     } else if (delayNanos >= TARGET.toNanos() && nowNanos - lastEndNanos < STALL.toNanos()) {
@@ -74,7 +85,7 @@ final class OverloadDetector {
         return;
       }
       boolean wastesWork = lost >= MIN_LOST && lost > ended / 20;
-      boolean grows = open - openAtStart > Math.max(MIN_LOST, ended / 10);
+      boolean grows = peak - peakAtStart > Math.max(MIN_LOST, ended / 10);
       boolean isBurst = open <= (double) ended / nanos * BURST.toNanos();
       int bad = grows || wastesWork ? badIntervals + 1 : 0;
       isOverloaded = wastesWork ? bad >= 2 : bad >= GROWING_INTERVALS && !isBurst;
@@ -88,9 +99,17 @@ final class OverloadDetector {
 
   void beginInterval(int open, long nowNanos) {
     intervalStartNanos = nowNanos;
-    openAtStart = open;
+    notePeak(open, nowNanos);
+    peakAtStart = peak;
     badIntervals = 0;
     ended = 0;
     lost = 0;
+  }
+
+  private void notePeak(int open, long nowNanos) {
+    if (open >= peak || isOverloaded || nowNanos - peakNanos >= RECENT.toNanos()) {
+      peak = open;
+      peakNanos = nowNanos;
+    }
   }
 }

@@ -147,6 +147,24 @@ class AdmissionQueueTest {
     assertThat(served).hasValueGreaterThan(20 * CAPACITY * 98 / 100);
   }
 
+  /// In an election, forwarded requests fail, and wait for the new leader outside of the queue.
+  @Test
+  void refusesNoPatientCallersThatReturnOneAfterAnother() {
+    int callers = 6 * CAPACITY;
+    for (int i = 0; i < callers; i++) {
+      var _ = send(BYSTANDER, () -> false);
+    }
+    time.advance(Duration.ofSeconds(7));
+
+    for (int i = 0; i < callers; i++) {
+      repeatPatiently(BYSTANDER, new AtomicInteger());
+      time.advance(Duration.ofMillis(1));
+    }
+    time.advance(Duration.ofSeconds(2));
+
+    assertThat(queue.status().refused()).isZero();
+  }
+
   @Test
   void keepsMostOfItsConcurrencyIfASlowDiskDelaysEveryRequest() {
     cost = Duration.ofNanos(10_000);
