@@ -92,8 +92,8 @@ final class ClusterJudge {
         : "lists the passing checks " + checks;
   }
 
-  /// Without callers, every request must end and return its memory, and every server must apply all
-  /// entries.
+  /// Without callers, every request must end and return its memory and permit, and every server
+  /// must apply all entries.
   Optional<String> unfinishedWork() {
     return first(cluster.nodes(), this::unfinishedWork).or(this::unsentOutput);
   }
@@ -117,9 +117,23 @@ final class ClusterJudge {
     if (bytes != 0) {
       return "counts " + bytes + " bytes for requests";
     }
+    for (var queue : agent.admission().entrySet()) {
+      if (queue.getValue().running() != 0 || queue.getValue().waiting() != 0) {
+        return "has requests in its queue " + queue;
+      }
+    }
     long committed = cluster.logs().committedEntries();
     long applied = node.server().map(it -> it.status().appliedIndex()).orElse(committed);
     return applied == committed ? "" : "has applied " + applied + " of " + committed + " entries";
+  }
+
+  /// No fault is an overload, so only a storm may make an agent refuse requests.
+  void requireNoRefusals() {
+    for (Node node : cluster.nodes()) {
+      operator
+          .world()
+          .check(node.refusals() == 0, "%s has refused %d requests", node, node.refusals());
+    }
   }
 
   /// Call it while there is no [#unfinishedWork()].

@@ -111,6 +111,9 @@ final class Simulation {
     swarm.workloads().forEach(workload -> workload.judge(operator));
     operator.await("the end of all work", CONVERGENCE, judge::unfinishedWork);
     judge.requireEqualReplicas();
+    if (!swarm.hasStorm()) {
+      judge.requireNoRefusals();
+    }
     hasEnded = true;
   }
 

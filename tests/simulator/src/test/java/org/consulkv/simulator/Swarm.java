@@ -23,6 +23,7 @@ import org.consulkv.simulator.workload.Registers;
 import org.consulkv.simulator.workload.Workload;
 import org.consulkv.simulator.workload.discovery.Discovery;
 import org.consulkv.simulator.workload.discovery.NodeChurn;
+import org.consulkv.simulator.workload.overload.Storm;
 import org.consulkv.simulator.workload.watch.ActivityWatches;
 import org.consulkv.simulator.workload.watch.Revocations;
 import org.consulkv.simulator.workload.watch.Watches;
@@ -34,6 +35,9 @@ import org.consulkv.simulator.workload.watch.Watches;
 /// @param faultTime how long faults are injected
 record Swarm(
     ClusterSettings cluster, List<Workload> workloads, List<Fault> faults, Duration faultTime) {
+  /// A storm takes several times as long as another seed.
+  private static final double STORMS = 0.06;
+
   static List<Workload> allWorkloads() {
     return List.of(
         new Registers(),
@@ -43,7 +47,8 @@ record Swarm(
         new NodeChurn(),
         new Watches(),
         new ActivityWatches(),
-        new Revocations());
+        new Revocations(),
+        Storm.withFaults());
   }
 
   static List<Fault> allFaults() {
@@ -70,7 +75,11 @@ record Swarm(
   /// @param only as for [#workloads(String)]
   static Swarm choose(SimulationRandom random, String only) {
     ClusterSettings cluster = ClusterSettings.choose(random);
-    List<Workload> workloads = random.some(workloads(only));
+    if (only.isEmpty() ? random.chance(STORMS) : only.equals(Storm.class.getSimpleName())) {
+      return chooseStorm(random, cluster);
+    }
+    List<Workload> workloads =
+        random.some(workloads(only).stream().filter(it -> !(it instanceof Storm)).toList());
     for (Workload workload : workloads) {
       cluster = workload.adjust(cluster);
     }
@@ -79,6 +88,25 @@ record Swarm(
         allFaults().stream().filter(it -> mayRestore || !(it instanceof Restore)).toList();
     return new Swarm(
         cluster, workloads, random.some(faults), Duration.ofSeconds(random.between(20, 90)));
+  }
+
+  /// Half of the storms are alone, so that their rates and times can be judged. The others have
+  /// faults, and workloads that do not expect timely answers.
+  private static Swarm chooseStorm(SimulationRandom random, ClusterSettings cluster) {
+    if (random.chance(0.5)) {
+      return new Swarm(cluster, List.of(Storm.alone()), List.of(), Duration.ZERO);
+    }
+    Workload other = random.pick(List.of(new Registers(), new Counters(), new Locks()));
+    List<Fault> faults = allFaults().stream().filter(it -> !(it instanceof Restore)).toList();
+    return new Swarm(
+        cluster,
+        List.of(other, Storm.withFaults()),
+        random.some(random.some(faults)),
+        Duration.ofSeconds(random.between(15, 30)));
+  }
+
+  boolean hasStorm() {
+    return workloads.stream().anyMatch(Storm.class::isInstance);
   }
 
   /// The simple name of the class of a workload or a fault.

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,6 +21,7 @@ import org.consulkv.limits.expiry.MissedTime;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.DurableLog;
@@ -90,6 +93,15 @@ public final class AgentProcess {
 
   public ProcessResources resources() {
     return resources;
+  }
+
+  /// The state of its admission queues, by name; empty while the agent starts.
+  public SortedMap<String, AdmissionQueue.Status> admission() {
+    SortedMap<String, AdmissionQueue.Status> queues = new TreeMap<>();
+    agent()
+        .ifPresent(it ->
+            it.admission().byName().forEach((name, queue) -> queues.put(name, queue.status())));
+    return queues;
   }
 
   /// Leaves the cluster and then exits, as after SIGINT. An agent that is starting exits at once.

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.server.Server;
 import org.consulkv.simulator.machine.Host;
@@ -28,6 +29,7 @@ public final class Node {
   private @Nullable LoadedConfig config;
   private @Nullable AgentProcess current;
   private int starts;
+  private long refusalsBeforeRestart;
 
   Node(SimulatedCluster cluster, String name, boolean isServer) {
     this.cluster = cluster;
@@ -86,6 +88,14 @@ public final class Node {
     return starts > 1;
   }
 
+  /// The requests that the admission queues have refused, in all runs of the agent.
+  public long refusals() {
+    return current == null
+        ? 0
+        : refusalsBeforeRestart
+            + current.admission().values().stream().mapToLong(AdmissionQueue.Status::refused).sum();
+  }
+
   /// Starts the agent, unless it runs, and returns at once.
   public void start() {
     if (process().isEmpty()) {
@@ -96,6 +106,7 @@ public final class Node {
       }
       cluster.world().trace().add(name(), "starts");
       starts++;
+      refusalsBeforeRestart = refusals();
       current = new AgentProcess(cluster, host.start(name()), config);
     }
   }

@@ -77,7 +77,13 @@ final class Applier<R> {
   private void schedule() {
     if (!isScheduled && appliedIndex < commitIndex) {
       isScheduled = true;
-      host.soon(this::step);
+      int commands = backlog.isEmpty() ? 0 : backlog.getFirst().commands.size();
+      Duration cost = host.group.commandCost().multipliedBy(commands);
+      if (cost.isPositive()) {
+        host.after(cost, this::step);
+      } else {
+        host.soon(this::step);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package org.consulkv.simulator.log;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -31,6 +32,7 @@ public final class LogGroup {
   /// Entries whose proposal has failed, and whose fate is open.
   private final List<Abandoned> abandoned = new ArrayList<>();
 
+  private Duration commandCost = Duration.ZERO;
   private Entry committed = Entry.emptyLog(List.of());
   private long lastTerm;
   private long leaderTerm;
@@ -63,6 +65,16 @@ public final class LogGroup {
     var log = new SimulatedLog<>(new Host(id, this, disk, clock, timers, random), machine);
     running.put(id, log);
     return log;
+  }
+
+  /// Sets the time that each server needs to apply one command, which is zero at first. A server
+  /// applies one at a time, so this limits the rate of writes.
+  public void setCommandCost(Duration cost) {
+    commandCost = cost;
+  }
+
+  Duration commandCost() {
+    return commandCost;
   }
 
   /// The number of entries that any leader has committed. A server has applied them all when its
