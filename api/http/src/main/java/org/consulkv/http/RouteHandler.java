@@ -112,11 +112,11 @@ final class RouteHandler implements RequestHandler {
       request.serveHere(true, () -> EventStream.open(request));
       return;
     }
-    // A refusal that must be audited takes the whole way through the gateway.
-    RuntimeException overload =
-        audit.isEnabled() ? null : request.api().forwarder().refuseOnArrival(request);
+    RuntimeException overload = request.api().forwarder().refuseOnArrival(request);
     if (overload == null) {
       request.serve();
+    } else if (audit.isEnabled()) {
+      refuse(overload);
     } else {
       request.sendError(overload);
     }

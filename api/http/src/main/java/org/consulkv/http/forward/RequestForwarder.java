@@ -13,8 +13,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig.QueryConfig;
+import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Forwarder;
 import org.consulkv.http.route.RequestBudget;
@@ -45,9 +47,9 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Destination;
-import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.AttemptRefusedException;
@@ -131,26 +133,47 @@ public final class RequestForwarder implements Forwarder {
 
   @Override
   public @Nullable RuntimeException refuseOnArrival(ApiRequest request) {
-    if (!request.isWrite() || request.placement() != Placement.LEADER) {
+    Placement placement = request.placement();
+    boolean isWrite = request.isWrite();
+    if (placement != (isWrite ? Placement.LEADER : Placement.HEALTHY_SERVER)) {
       return null;
     }
-    Gateway gateway = request.api().gateway();
-    AdmissionQueue queue =
-        router.leads() ? gateway.admission().writes() : router.forwarding().writes();
-    WriteAttempt attempt = request.exchange().attempt();
-    if (!queue.isOverloaded()
-        || (!request.datacenter().isEmpty() && router.isRemote(request.datacenter()))
-        || (attempt != null && attempt.isInquiry())
-        || request.priority() != Priority.ORDINARY) {
+    Exchange exchange = request.exchange();
+    AdmissionQueue queue = queueOf(request);
+    boolean mayBeDead = queue.isOverloaded() || exchange.isFirstOfConnection();
+    if (!mayBeDead || !isOrdinaryHere(request)) {
+      return null;
+    }
+    // Only the operation of a read knows whether it has priority.
+    boolean isRefusable = isWrite && queue.isOverloaded();
+    if (!isRefusable && !exchange.hasClientGivenUp(0)) {
       return null;
     }
     CallerId caller = RequestBudget.knownCallerId(request);
-    RuntimeException refusal =
-        queue.refuseOnArrival(caller, () -> request.exchange().hasClientGivenUp(0));
+    RuntimeException refusal = isRefusable ? queue.refuseOnArrival(caller) : null;
+    if (refusal == null && exchange.hasClientGivenUp(0)) {
+      refusal = queue.dropOnArrival();
+    }
     if (refusal != null) {
-      gateway.countRefusedWrite(caller);
+      request.api().gateway().countRefusal(caller, isWrite);
     }
     return refusal;
+  }
+
+  /// The queue that a request will most likely reach on this agent.
+  private AdmissionQueue queueOf(ApiRequest request) {
+    Api api = request.api();
+    if (request.isWrite()) {
+      return router.leads() ? api.gateway().admission().writes() : router.forwarding().writes();
+    }
+    return api.isServer() ? api.gateway().admission().reads() : router.forwarding().reads();
+  }
+
+  private boolean isOrdinaryHere(ApiRequest request) {
+    WriteAttempt attempt = request.exchange().attempt();
+    return (request.datacenter().isEmpty() || !router.isRemote(request.datacenter()))
+        && (attempt == null || !attempt.isInquiry())
+        && request.priority() == Priority.ORDINARY;
   }
 
   @Override
@@ -177,6 +200,7 @@ public final class RequestForwarder implements Forwarder {
     private boolean needsStream;
 
     private boolean isRepeatedWithoutWait;
+    private boolean isRedirected;
 
     Relay(ApiRequest request, @Nullable WriteAttempt attempt) {
       this.request = request;
@@ -249,6 +273,7 @@ public final class RequestForwarder implements Forwarder {
         throw new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often");
       }
       destination = to;
+      isRedirected = true;
       if (to instanceof Destination.Datacenter(String name) && !name.equals(request.datacenter())) {
         request.overrideParameter("dc", name); // the primary one, or the one that the body names
       }
@@ -429,6 +454,9 @@ public final class RequestForwarder implements Forwarder {
           request.overrideParameter("wait", "1ms");
         });
       } else {
+        if (failure instanceof OverloadException && isRedirected) { // else the gateway counts it
+          request.api().gateway().countRefusal(caller(), request.isWrite());
+        }
         request.sendError(failure);
       }
     }

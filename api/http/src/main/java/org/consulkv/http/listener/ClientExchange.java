@@ -144,6 +144,11 @@ final class ClientExchange implements Exchange {
   }
 
   @Override
+  public boolean isFirstOfConnection() {
+    return connection.isNew();
+  }
+
+  @Override
   public Duration sinceArrival() {
     return SocketTransport.sinceLastData(connection.socket());
   }

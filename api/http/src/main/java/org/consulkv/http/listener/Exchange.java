@@ -51,6 +51,12 @@ public interface Exchange {
     return false;
   }
 
+  /// Whether this is the first request of an HTTP/1 connection, which may have waited to be
+  /// accepted.
+  default boolean isFirstOfConnection() {
+    return false;
+  }
+
   /// Whether the client has left after it had to wait. One that closes its half of the connection
   /// as soon as it has sent the request may still read the response, or not care for it. Any
   /// thread.

@@ -28,6 +28,11 @@ interface ExchangeChannel {
   /// Whether the client is still there, and the exchange has not ended.
   boolean awaitsResponse(ClientExchange exchange);
 
+  /// As [Exchange#isFirstOfConnection], for the request that is being answered.
+  default boolean isNew() {
+    return false;
+  }
+
   /// As [Exchange#hasClientLeft].
   default boolean hasClientLeft() {
     return !channel().isActive();

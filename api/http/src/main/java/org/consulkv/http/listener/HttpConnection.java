@@ -39,6 +39,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   private final RequestQueue queue = new RequestQueue();
   private boolean handlingRequests;
+  private boolean isNew = true;
 
   /// Whether the connection is closing: further requests are ignored.
   private boolean ending;
@@ -289,6 +290,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   @Override
+  public boolean isNew() {
+    return isNew;
+  }
+
+  @Override
   public boolean hasClientLeft() {
     return inputEnded || !channel.isActive();
   }
@@ -335,6 +341,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   private void finish(ClientExchange exchange, boolean last) {
     exchange.finish();
     current = null;
+    isNew = false;
     if (last) {
       closeGracefully();
       return;

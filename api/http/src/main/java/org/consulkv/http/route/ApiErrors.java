@@ -72,7 +72,18 @@ public final class ApiErrors {
     /// It has reached another endpoint.
     STARTED,
     /// One of its steps has changed something.
-    CHANGED
+    CHANGED;
+
+    static Progress of(ApiRequest request, boolean isAdmitted, boolean hasChanged) {
+      if (!request.isWrite()) {
+        return READ_ONLY;
+      } else if (hasChanged) {
+        return CHANGED;
+      } else if (!isAdmitted) {
+        return NOT_STARTED;
+      }
+      return request.route().has(Route.Trait.RETRYABLE) ? STARTED_ATOMIC : STARTED;
+    }
   }
 
   /// Decides whether a request may have had an effect. In doubt, it may.

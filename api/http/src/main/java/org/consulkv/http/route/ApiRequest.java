@@ -176,7 +176,7 @@ public final class ApiRequest implements Admission {
     if (isWrite() && (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE))) {
       measureDelay(); // a reset closes the socket as soon as this request has been read
     }
-    if (beginsRetryableWrite()) {
+    if (route.beginsRetryableWrite(this)) {
       follow(api.forwarder().beginWrite(), attempt -> admit(enclose(true, charge(), attempt)));
     } else if (route.has(Route.Trait.PRESENCE) && origin == null) {
       // Another agent could not find that out.
@@ -233,14 +233,6 @@ public final class ApiRequest implements Admission {
   /// Whether the request is abandoned or has a delay, so that its client may have sent a newer one.
   public boolean isLate() {
     return abandoned || delay.isPositive();
-  }
-
-  private boolean beginsRetryableWrite() {
-    return origin == null
-        && isWrite()
-        && route.has(Route.Trait.RETRYABLE)
-        && placement() != Placement.AGENT
-        && (datacenter().isEmpty() || datacenter().equals(api.config().datacenter()));
   }
 
   /// As [Routable#runHere]. Any thread.
@@ -727,7 +719,8 @@ public final class ApiRequest implements Admission {
 
   /// Sends an error response, without a retry.
   public void sendError(Throwable problem) {
-    Response reply = api.failure(route, methodName, settings(), problem, progress());
+    Progress progress = Progress.of(this, admitted != null, hasChanged);
+    Response reply = api.failure(route, methodName, settings(), problem, progress);
     send(agentless ? reply.header(Headers.AGENTLESS, "true") : reply);
   }
 
@@ -735,17 +728,6 @@ public final class ApiRequest implements Admission {
   /// [#run] and a successful [#reply] do that themselves.
   public void markChanged() {
     hasChanged = true;
-  }
-
-  private Progress progress() {
-    if (!isWrite()) {
-      return Progress.READ_ONLY;
-    } else if (hasChanged) {
-      return Progress.CHANGED;
-    } else if (admitted == null) {
-      return Progress.NOT_STARTED;
-    }
-    return route.has(Route.Trait.RETRYABLE) ? Progress.STARTED_ATOMIC : Progress.STARTED;
   }
 
   /// Calls `then` with the future's value, on this request's event loop. A failed future results in

@@ -12,8 +12,8 @@ public interface Forwarder {
   /// Whether this agent knows a server of a datacenter.
   boolean knows(String datacenter);
 
-  /// Returns the error for a write that its queue on this agent would refuse at once, and counts it
-  /// as refused; otherwise null. In a storm that is most requests, so they skip all later steps.
+  /// Returns the error for a request that is refused before the gateway, and counts it; otherwise
+  /// null. In a storm that is most requests, so they skip all later steps.
   @Nullable RuntimeException refuseOnArrival(ApiRequest request);
 
   /// As [RetryableWrites#begin].

@@ -346,6 +346,16 @@ public final class Route {
         : priority.apply(request);
   }
 
+  /// Whether this agent makes the first attempt of a write that survives a failover.
+  boolean beginsRetryableWrite(ApiRequest request) {
+    String datacenter = request.datacenter();
+    return has(Trait.RETRYABLE)
+        && request.isWrite()
+        && request.origin().isEmpty()
+        && request.placement() != Placement.AGENT
+        && (datacenter.isEmpty() || datacenter.equals(request.api().config().datacenter()));
+  }
+
   /// Whether requests have priority, and use the memory of their caller's
   /// [reserve][CallerId#reserve].
   public boolean isEssential() {

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A waiting request leaves the queue once, under the monitor: admitted or refused, never both.
 /// - `turns` and `backlogs` have the same callers, each with at least one of the `waiters`.
-/// - The timer is set while a request waits or the queue is overloaded.
+/// - The timer is set while a request waits here or before this queue, or it is overloaded.
 ///
 /// Threading: thread-safe; guarded by its own monitor, which is not held while futures complete.
 /// They complete on the thread that has released a permit, or on that of the timers, so their
@@ -181,16 +181,23 @@ public final class AdmissionQueue {
 
   /// Returns the error with which [#acquire] would fail at once because of an overload, and counts
   /// the request as refused. Returns null, and changes nothing, if it may wait.
-  public synchronized @Nullable RuntimeException refuseOnArrival(
-      CallerId caller, BooleanSupplier isAbandoned) {
-    if (isLastInTurn(caller)) {
-      countRefusal(clock.nanos());
-    } else if (isAbandoned.getAsBoolean()) {
-      countDrop();
-    } else {
+  public synchronized @Nullable RuntimeException refuseOnArrival(CallerId caller) {
+    if (!isLastInTurn(caller)) {
       return null;
     }
+    countRefusal(clock.nanos());
     return refusal.of(isHeavy(caller));
+  }
+
+  /// Counts a request whose caller has given up before it was read, and returns its error. It has
+  /// waited in a queue of the kernel or of an event loop, which can be overloaded while this one is
+  /// empty.
+  public synchronized RuntimeException dropOnArrival() {
+    long now = clock.nanos();
+    setTimer(now);
+    countDrop();
+    detector.lostBeforeQueue(now);
+    return refusal.of(false);
   }
 
   /// Whether the queue is full of callers that have waited longer for a permit.
@@ -338,7 +345,7 @@ public final class AdmissionQueue {
         countRefusal(now);
         actions.add(refuse(waiters.getFirst()));
       }
-      isTimerSet = !waiters.isEmpty() || detector.isOverloaded();
+      isTimerSet = !waiters.isEmpty() || detector.isOverloaded() || detector.hasHiddenDelay(now);
       if (isTimerSet) {
         timers.after(TICK, this::tick);
       }
@@ -379,9 +386,13 @@ public final class AdmissionQueue {
     }
     backlog.waiters.add(waiter);
     waiters.add(waiter);
+    setTimer(waiter.sinceNanos);
+  }
+
+  private void setTimer(long nowNanos) {
     if (!isTimerSet) {
       isTimerSet = true;
-      detector.beginInterval(running, waiter.sinceNanos);
+      detector.beginInterval(running, nowNanos);
       timers.after(TICK, this::tick);
     }
   }

@@ -1,6 +1,7 @@
 package org.consulkv.limits.overload;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /// Decides whether a queue is overloaded, by its delay and not by its length (Nichols and Jacobson,
 /// "Controlling Queue Delay").
@@ -42,6 +43,7 @@ final class OverloadDetector {
   private volatile boolean isOverloaded;
   private long lastRefusalNanos;
   private long lastEndNanos;
+  private OptionalLong lastHiddenNanos = OptionalLong.empty();
 
   /// The most requests that were open at a time, recently and since the last overload.
   private int peak;
@@ -67,6 +69,17 @@ final class OverloadDetector {
     lost++;
   }
 
+  /// Notes that a request has waited too long before it reached the queue.
+  void lostBeforeQueue(long nowNanos) {
+    ended(nowNanos);
+    lastHiddenNanos = OptionalLong.of(nowNanos);
+  }
+
+  /// Whether that has just happened. It counts as a delay above the target.
+  boolean hasHiddenDelay(long nowNanos) {
+    return lastHiddenNanos.isPresent() && nowNanos - lastHiddenNanos.getAsLong() < STALL.toNanos();
+  }
+
   void refused(long nowNanos) {
     lastRefusalNanos = nowNanos;
   }
@@ -80,7 +93,8 @@ final class OverloadDetector {
     notePeak(open, nowNanos);
     if (isOverloaded) {
       isOverloaded = nowNanos - lastRefusalNanos < CALM.toNanos();
-    } else if (delayNanos >= TARGET.toNanos() && nowNanos - lastEndNanos < STALL.toNanos()) {
+    } else if ((delayNanos >= TARGET.toNanos() || hasHiddenDelay(nowNanos))
+        && nowNanos - lastEndNanos < STALL.toNanos()) {
       if (nanos < INTERVAL.toNanos() || ended == 0) {
         return;
       }

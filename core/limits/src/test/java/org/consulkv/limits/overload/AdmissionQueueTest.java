@@ -217,6 +217,19 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void isOverloadedWhileCallersGiveUpBeforeTheyReachIt() {
+    for (int i = 0; i < 100; i++) {
+      var _ = queue.dropOnArrival();
+      time.advance(Duration.ofMillis(10));
+    }
+    assertThat(queue.isOverloaded()).isTrue();
+
+    time.advance(Duration.ofSeconds(3));
+    assertThat(queue.isOverloaded()).isFalse();
+    assertThat(time.pending()).isZero();
+  }
+
+  @Test
   void oneCallerCannotHoldAllPermits() {
     delay = Duration.ofSeconds(20);
     for (int i = 0; i < 1000; i++) {

@@ -228,6 +228,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
+  public boolean isFirstOfConnection() {
+    return delegate.isFirstOfConnection();
+  }
+
+  @Override
   public Duration sinceArrival() {
     return delegate.sinceArrival();
   }

@@ -420,11 +420,11 @@ public final class Gateway {
     }
   }
 
-  /// Counts a write for its caller that a front end has refused for a queue, before [#admit].
-  public void countRefusedWrite(CallerId caller) {
+  /// Counts a request for its caller that was refused outside the gateway, for an overload.
+  public void countRefusal(CallerId caller, boolean isWrite) {
     if (meter != null) {
       CallerLoad.Counters counters = meter.load().of(caller);
-      counters.countRequest(true);
+      counters.countRequest(isWrite);
       counters.countRefusal();
     }
   }
