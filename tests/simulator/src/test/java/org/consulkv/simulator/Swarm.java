@@ -35,8 +35,8 @@ import org.consulkv.simulator.workload.watch.Watches;
 /// @param faultTime how long faults are injected
 record Swarm(
     ClusterSettings cluster, List<Workload> workloads, List<Fault> faults, Duration faultTime) {
-  /// A storm takes several times as long as another seed.
-  private static final double STORMS = 0.06;
+  /// The share of seeds with a storm. It excludes the workloads that expect timely answers.
+  private static final double STORMS = 0.2;
 
   static List<Workload> allWorkloads() {
     return List.of(
