@@ -3,8 +3,8 @@ package org.consulkv.cli.client;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 
-/// Why a request has failed, as far as commands tell causes apart. An agent names the kind in the
-/// header `X-Consul-Error-Kind`, whose values are those of `docs/reference/errors.md`.
+/// Why a request has failed, as far as commands distinguish the causes. An agent names the kind in
+/// the header `X-Consul-Error-Kind`, whose values are those of `docs/reference/errors.md`.
 ///
 /// Consul and release 2.1 lack the header. Only [ErrorsWithoutKind] knows the texts of their
 /// errors.

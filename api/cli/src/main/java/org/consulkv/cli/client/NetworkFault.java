@@ -1,6 +1,6 @@
 package org.consulkv.cli.client;
 
-/// Why a request got no response, as far as commands tell causes apart.
+/// Why a request got no response, as far as commands distinguish the causes.
 public enum NetworkFault {
   /// The proxy is misconfigured, cannot be reached, or refuses a tunnel.
   PROXY,

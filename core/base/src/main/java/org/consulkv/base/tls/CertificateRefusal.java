@@ -5,7 +5,7 @@ import java.security.cert.CertificateException;
 /// A peer's certificate that [CertificateVerifier] does not accept. The message has the wording of
 /// Go's `x509` package, which users know from Consul.
 public final class CertificateRefusal extends CertificateException {
-  /// Why the certificate was refused, as far as callers tell causes apart.
+  /// Why the certificate was refused, as far as callers distinguish the causes.
   public enum Reason {
     /// It, or one of its issuers, has expired or is not valid yet.
     EXPIRED,

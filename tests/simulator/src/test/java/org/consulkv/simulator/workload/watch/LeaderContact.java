@@ -18,7 +18,8 @@ import org.consulkv.simulator.workload.Caller;
 
 /// Decides by when an agent must know of a commit, as "The bound" in `docs/reference/discovery.md`
 /// does. The bound holds while the agent can reach a leader, also during faults. It starts again
-/// whenever a fault begins or heals, and is longer for each server that the agent may try in vain.
+/// whenever a fault begins or heals, and is longer for each server that the agent may try without
+/// success.
 ///
 /// Nothing is promised while working links lose or delay messages, or a server that reaches the
 /// leader does not apply its entries. Gossip is a model here, so its times are not judged: a client
