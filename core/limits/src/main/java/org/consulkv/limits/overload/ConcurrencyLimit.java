@@ -16,7 +16,7 @@ import java.time.Duration;
 /// **Latency with another cause.** A slow disk or a distant follower takes the same time at any
 /// concurrency, and a low limit would only waste the batches of the log. That is assumed if a
 /// quarter of the concurrency has not saved a quarter of the time, or if the limit is at its
-/// minimum. The limit is then restored, and the target is twice the latency for some seconds.
+/// minimum. The limit is then restored, and the target is raised for some seconds.
 ///
 /// Threading: guarded by its queue.
 final class ConcurrencyLimit {
@@ -29,6 +29,9 @@ final class ConcurrencyLimit {
   private static final long RAISED_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long RAISED_IN_OVERLOAD_NANOS = Duration.ofSeconds(4).toNanos();
+
+  /// Keeps the latency below the timeouts of callers if the assumption is wrong.
+  private static final long MAX_RAISE_NANOS = Duration.ofMillis(400).toNanos();
 
   private final long targetNanos;
   private final int min;
@@ -122,12 +125,12 @@ final class ConcurrencyLimit {
       latencyBeforeNanos = latencyNanos;
     }
     boolean isUseless = limit <= beforeDecreases / 4 && latencyNanos > latencyBeforeNanos / 4 * 3;
-    if (!isUseless && limit > min + 1) {
+    if (latencyNanos >= targetNanos + MAX_RAISE_NANOS || (!isUseless && limit > min + 1)) {
       return false;
     }
     limit = isUseless ? beforeDecreases : limit;
     beforeDecreases = 0;
-    raisedTargetNanos = 2 * latencyNanos;
+    raisedTargetNanos = Math.min(2 * latencyNanos, targetNanos + MAX_RAISE_NANOS);
     raisedAtNanos = nowNanos;
     return true;
   }

@@ -43,7 +43,7 @@ final class ServerFaults {
     long start = agent.number("OverloadStartMillis");
     long end = agent.number("OverloadEndMillis");
     String node = agent.text("Node");
-    String refused = "; refused requests: " + agent.number("OverloadRefusals");
+    String refused = "; refused or dropped requests: " + agent.number("OverloadRefusals");
     if (start > 0 && end == 0) {
       report.add(
           Report.Severity.CRITICAL,
