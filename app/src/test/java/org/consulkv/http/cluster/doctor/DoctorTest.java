@@ -97,7 +97,7 @@ class DoctorTest extends ExaminedCluster {
             t -> t.degraded("lost-log-end", "s1")),
         new Case(
             "critical overloaded s2 has been overloaded since 2029-12-31T23:00:00Z; refused"
-                + " requests: 7",
+                + " or dropped requests: 7",
             t -> t.server(1).put("OverloadStartMillis", NOW - HOUR).put("OverloadRefusals", 7)),
         new Case(
             "warning overloaded c was overloaded from 2029-12-31T23:00:00Z to 2029-12-31T23:55:00Z",

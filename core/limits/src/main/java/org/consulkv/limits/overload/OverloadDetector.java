@@ -12,10 +12,10 @@ import java.util.OptionalLong;
 ///
 /// - One request in twenty was lost: its caller gave up, or the next server refused it. In the
 ///   interval before, that was so too, or the queue has grown.
-/// - The queue has grown in three intervals, and is too long to be worked off within [#BURST]. This
-///   covers callers whose timeouts are invisible, as behind a proxy that keeps its connection. Only
-///   growth beyond its recent peak counts, because patient callers return one after another when an
-///   election has ended.
+/// - The queue has grown in three intervals, holds more than [#MAX_PATIENT] requests, and is too
+///   long to be worked off within [#BURST]. This covers callers whose timeouts are invisible, as
+///   behind a proxy that keeps its connection. Only growth beyond its recent peak counts, because
+///   patient callers return one after another when an election has ended.
 ///
 /// A queue in which nothing ends is stalled, as in an election. Refusing would not shorten that, so
 /// the interval starts again.
@@ -39,6 +39,10 @@ final class OverloadDetector {
 
   /// Callers that wait for their answers make the queue grow only while they start.
   private static final int GROWING_INTERVALS = 3;
+
+  /// Up to so many open requests may be those of patient callers that a slow agent is still
+  /// reading.
+  private static final int MAX_PATIENT = 1024;
 
   private volatile boolean isOverloaded;
   private long lastRefusalNanos;
@@ -100,7 +104,7 @@ final class OverloadDetector {
       }
       boolean wastesWork = lost >= MIN_LOST && lost > ended / 20;
       boolean grows = peak - peakAtStart > Math.max(MIN_LOST, ended / 10);
-      boolean isBurst = open <= (double) ended / nanos * BURST.toNanos();
+      boolean isBurst = open <= Math.max(MAX_PATIENT, (double) ended / nanos * BURST.toNanos());
       int bad = grows || wastesWork ? badIntervals + 1 : 0;
       isOverloaded = wastesWork ? bad >= 2 : bad >= GROWING_INTERVALS && !isBurst;
       lastRefusalNanos = nowNanos;

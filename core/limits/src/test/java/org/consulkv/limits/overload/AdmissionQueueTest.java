@@ -166,6 +166,18 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void refusesNoPatientCallerWhileAColdAgentReadsThemOneAfterAnother() {
+    cost = Duration.ofMillis(20);
+    for (int i = 0; i < 512; i++) {
+      repeatPatiently(BYSTANDER, new AtomicInteger());
+      time.advance(Duration.ofMillis(6));
+    }
+    time.advance(Duration.ofSeconds(20));
+
+    assertThat(queue.status().refused()).isZero();
+  }
+
+  @Test
   void keepsMostOfItsConcurrencyIfASlowDiskDelaysEveryRequest() {
     cost = Duration.ofNanos(10_000);
     delay = Duration.ofMillis(400);
