@@ -136,7 +136,8 @@ public final class PolicyWrite extends AclWriteCommand {
         : List.of();
   }
 
-  /// Asks the agent, because a policy is also refused for its name. Returns true if it cannot tell.
+  /// Asks the agent, because a policy is also refused for its name. Returns true if it gets no
+  /// answer.
   private static boolean areInvalid(String rules, Client lookups) {
     try {
       return lookups

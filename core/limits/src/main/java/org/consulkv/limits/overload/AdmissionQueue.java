@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Admits requests of one kind, so that an overload ends when its cause ends (ADR 0900).
 ///
 /// **The problem.** Callers time out and retry. A server that works through its backlog in order
-/// then answers only requests that nobody waits for, and each of these has caused another one. That
-/// state lasts when the load is normal again (Bronson et al., "Metastable Failures in Distributed
-/// Systems").
+/// then answers only abandoned requests, and each of these has caused another one. That state lasts
+/// when the load is normal again (Bronson et al., "Metastable Failures in Distributed Systems").
 ///
 /// **The remedy.** A request needs a [Permit] before any work is spent on it. The
 /// [ConcurrencyLimit] keeps their number so low that an admitted request is answered soon. So the
@@ -147,7 +146,7 @@ public final class AdmissionQueue {
   /// Completes with a permit in the caller's turn, or fails with the refusal. Do not cancel it.
   ///
   /// @param bytes the memory of the request while it waits, beyond [FairQueue#WAITER_BYTES]
-  /// @param isAbandoned whether nobody waits for the answer; called on any thread with the monitor
+  /// @param isAbandoned whether its caller has given up; called on any thread with the monitor
   ///   held, and must not throw
   public CompletableFuture<Permit> acquire(
       CallerId caller, long bytes, BooleanSupplier isAbandoned) {

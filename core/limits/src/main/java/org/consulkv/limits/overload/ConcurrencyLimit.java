@@ -5,9 +5,9 @@ import java.time.Duration;
 /// Finds the number of requests that may run at a time, so that they take about a target time.
 ///
 /// By Little's law, concurrency is throughput times latency. Once a server is saturated, more
-/// concurrency adds only latency, in queues that nobody manages: event loops, sockets, the log, the
-/// apply thread. So the limit is the measured throughput times the target, and the backlog stays in
-/// the [AdmissionQueue]. While requests are faster than the target, that raises the limit. Only
+/// concurrency adds only latency, in hidden queues: event loops, sockets, the log, the apply
+/// thread. So the limit is the measured throughput times the target, and the backlog stays in the
+/// [AdmissionQueue]. While requests are faster than the target, that raises the limit. Only
 /// requests that were served count, so an agent sends as many as the next server takes.
 ///
 /// **Rounds.** The throughput is measured over twice the target, or until all permits have been

@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.error;
 
 import java.time.Duration;
+import org.consulkv.ports.LogException;
 import org.consulkv.ports.loop.RetryAfter;
 
 /// A request that cannot be fulfilled, with the message for the client.
@@ -49,10 +50,10 @@ public class ApiException extends RuntimeException implements RetryAfter {
     return reportedKind;
   }
 
+  /// This server's own log asks for no pause, which would delay the leader's expiry of TTLs.
   @Override
   public Duration retryAfter() {
-    return kind == ErrorKind.OVERLOADED || kind == ErrorKind.TOO_MANY_REQUESTS
-        ? UNDER_LOAD
-        : Duration.ZERO;
+    boolean isLoad = kind == ErrorKind.OVERLOADED || kind == ErrorKind.TOO_MANY_REQUESTS;
+    return isLoad && !(getCause() instanceof LogException) ? UNDER_LOAD : Duration.ZERO;
   }
 }

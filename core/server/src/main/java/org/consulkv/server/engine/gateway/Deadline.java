@@ -31,7 +31,7 @@ public record Deadline(OptionalLong nanos, BooleanSupplier hasCallerLeft) {
     return nanos.isPresent() && nanos.getAsLong() - nowNanos <= 0;
   }
 
-  /// Whether nobody waits for the answer any more.
+  /// Whether the time is up, or the caller has left.
   public boolean isOver(long nowNanos) {
     return hasPassed(nowNanos) || hasCallerLeft.getAsBoolean();
   }
