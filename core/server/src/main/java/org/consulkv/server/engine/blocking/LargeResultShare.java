@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Equal queries share their evaluation and their encoding, but each waiter needs its own copy of
 /// the response in its socket. Three hundred copies of 2 MB occupy an event loop for a fifth of a
-/// second, after every change. So the groups of such queries take turns, in the order in which they
-/// became due. Work that costs `c` moves the start of the next turn by `c` divided by the share. A
-/// group evaluates its query only when its turn begins, so the changes that it has waited through
-/// cost nothing, and its waiters get fewer, newer answers. A turn answers only the oldest waiters
-/// of a crowd, which then queues again: its last waiters get a result as fresh as its first, and
-/// other groups do not wait for all of them.
+/// second, after every change. So the groups of such queries are served round-robin, in the order
+/// in which they became due. Work that costs `c` moves the start of the next turn by `c` divided by
+/// the share. A group evaluates its query only when its turn begins, so the changes that it has
+/// waited through cost nothing, and its waiters get fewer, newer answers. A turn answers only the
+/// oldest waiters of a crowd, which then queues again: its last waiters get a result as fresh as
+/// its first, and other groups do not wait for all of them.
 ///
 /// The cost is estimated from rows and bytes, because a socket may take most of a response later.
 /// What the work is measured to take beyond the estimate, as for encoding or TLS, is added.
