@@ -4,6 +4,7 @@ import java.util.Objects;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.gateway.RequestLimit.Kind;
 import org.consulkv.server.engine.load.CallerLoad;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
@@ -53,12 +54,12 @@ public final class Charge {
   }
 
   /// @throws ApiException if the request exceeds the limit of the server
-  void limit(CallerMeter meter, boolean leads, CallerId address) {
+  void limit(CallerMeter meter, ReplicaStatus replica, CallerId address) {
     String name = limitName;
     if (name != null) {
       limitName = null;
-      Kind write = leads ? Kind.LEADER_WRITE : Kind.WRITE;
-      meter.requests().admit(isWrite ? write : Kind.READ, name, address.name());
+      Kind kind = !isWrite ? Kind.READ : replica.leads() ? Kind.LEADER_WRITE : Kind.WRITE;
+      meter.requests().admit(kind, name, address.name());
     }
   }
 

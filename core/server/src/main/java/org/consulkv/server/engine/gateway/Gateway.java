@@ -122,7 +122,7 @@ public final class Gateway {
     }
     try {
       if (meter != null) {
-        envelope.records().charge().limit(meter, engine().reads().leads(), address);
+        envelope.records().charge().limit(meter, engine().reads(), address);
         requireApplied(envelope);
       }
     } catch (RuntimeException refused) {

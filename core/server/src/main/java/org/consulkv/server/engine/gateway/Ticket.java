@@ -31,21 +31,21 @@ final class Ticket {
   private @Nullable Permit permit;
   private Ending ending = Ending.UNMEASURED;
 
-  private boolean isAdmitted;
-  private boolean hasHadEffect;
+  private volatile boolean isAdmitted;
+  private volatile boolean hasHadEffect;
   private boolean hasWaited;
   private boolean isInGateway;
   private byte frontEndCalls;
 
-  synchronized boolean isAdmitted() {
+  boolean isAdmitted() {
     return isAdmitted;
   }
 
-  synchronized boolean hasHadEffect() {
+  boolean hasHadEffect() {
     return hasHadEffect;
   }
 
-  synchronized void markEffect() {
+  void markEffect() {
     hasHadEffect = true;
   }
 
@@ -93,19 +93,23 @@ final class Ticket {
   }
 
   void endFrontEnd(Executor executor) {
+    Release release;
     synchronized (this) {
       frontEndCalls--;
+      release = takeIfUnused();
     }
-    release(executor, false);
+    start(release, executor);
   }
 
   /// Notes that an operation has ended, or that the request has failed or is sent elsewhere.
   void end(Ending how, Executor executor) {
+    Release release;
     synchronized (this) {
       isInGateway = false;
       ending = how;
+      release = takeIfUnused();
     }
-    release(executor, false);
+    start(release, executor);
   }
 
   /// As [#end], for a write whose command was applied. The next write may start at once, and need
@@ -116,34 +120,45 @@ final class Ticket {
 
   /// Gives up the permit although the request continues, before it enters another queue.
   void leave(Executor executor) {
-    release(executor, true);
+    Release release;
+    synchronized (this) {
+      release = take(Ending.SERVED);
+    }
+    start(release, executor);
   }
 
-  private void release(Executor executor, boolean inAnyCase) {
-    Permit held;
-    Ending how;
-    boolean isBacklog;
-    synchronized (this) {
-      held = permit;
-      if (held == null || (!inAnyCase && (isInGateway || frontEndCalls > 0))) {
-        return;
-      }
-      permit = null;
-      how = inAnyCase ? Ending.SERVED : ending;
-      isBacklog = hasWaited;
+  private @Nullable Release takeIfUnused() {
+    return isInGateway || frontEndCalls > 0 ? null : take(ending);
+  }
+
+  private @Nullable Release take(Ending how) {
+    Permit held = permit;
+    permit = null;
+    return held == null ? null : new Release(held, how, hasWaited);
+  }
+
+  private static void start(@Nullable Release release, Executor executor) {
+    if (release == null) {
+      return;
     }
     try {
       if (!(executor instanceof ScheduledExecutorService loop)) {
-        held.release(how);
-      } else if (isBacklog) {
+        release.run();
+      } else if (release.isBacklog) {
         // Netty would run executed tasks, and so the whole backlog, before it polls its sockets.
-        var _ =
-            loop.schedule(AsyncErrors.reporting(() -> held.release(how)), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(AsyncErrors.reporting(release), 0, TimeUnit.NANOSECONDS);
       } else {
-        loop.execute(() -> held.release(how));
+        loop.execute(release);
       }
     } catch (RejectedExecutionException _) {
-      held.release(how); // the listener has stopped
+      release.run(); // the listener has stopped
+    }
+  }
+
+  private record Release(Permit permit, Ending how, boolean isBacklog) implements Runnable {
+    @Override
+    public void run() {
+      permit.release(how);
     }
   }
 }
