@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.answer.CatalogAnswers;
+import org.consulkv.dns.answer.MissingNames;
 import org.consulkv.dns.answer.RemoteLookup;
 import org.consulkv.dns.answer.SharedAnswers;
 import org.consulkv.dns.answer.TokenWarnings;
@@ -73,7 +74,9 @@ public final class DnsServer implements AutoCloseable {
     agent.declare(List.of(RemoteLookup.DECLARATION));
     String node = agent.config().node().name();
     Executor workers = WorkerThreads.of("dns-responses", 1);
-    var views = new ViewAnswers(agent.views(), agent.cluster(), node, shared, serial, workers);
+    var missing = new MissingNames(agent.views());
+    var views =
+        new ViewAnswers(agent.views(), agent.cluster(), node, shared, missing, serial, workers);
     return new AnswerSource(
         agent::config,
         agent.tokens()::dns,

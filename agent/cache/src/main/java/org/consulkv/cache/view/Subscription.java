@@ -74,6 +74,9 @@ final class Subscription<E> {
   private static final Duration TRIAL = Duration.ofSeconds(10);
   private static final Duration IDLE = Duration.ofMinutes(20);
 
+  /// More than the queries of one DNS lookup, which asks for up to three types.
+  private static final int POPULAR_READS = 4;
+
   private static final int MAX_UNREAD_POLLS = 32;
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(30);
 
@@ -107,7 +110,7 @@ final class Subscription<E> {
   private volatile @Nullable BoundedCache<Subscription<?>, Subscription<?>> share;
   private volatile boolean isForDns;
 
-  /// The number of reads, capped at 2: only the first read is treated differently.
+  /// The number of reads, capped at [#POPULAR_READS].
   private volatile int reads;
 
   private volatile long readNanos;
@@ -247,9 +250,7 @@ final class Subscription<E> {
   void countRead(Demand demand) {
     readNanos = now();
     unreadPolls = 0;
-    if (reads < 2) {
-      reads = reads == 0 ? 1 : 2;
-    }
+    reads = Math.min(POPULAR_READS, reads + 1);
     if (demand.isDns() && !isForDns) {
       isForDns = true;
       views.count(this);
@@ -258,6 +259,11 @@ final class Subscription<E> {
     if (counted != null) {
       var _ = counted.get(this);
     }
+  }
+
+  /// Whether it is read often enough to be followed even while it is empty.
+  boolean isPopular() {
+    return reads >= POPULAR_READS;
   }
 
   Duration unread() {

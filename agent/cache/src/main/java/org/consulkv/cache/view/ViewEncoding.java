@@ -87,6 +87,7 @@ final class ViewEncoding {
           RemoteOperation.read(
               new CallMethod<>(
                   ViewCalls.SELECTED_SERVICES.name(), ViewCalls.SERVICE_SELECTION, TAGS)),
+          RemoteOperation.read(ViewCalls.NODE_NAMES),
           RemoteOperation.action(ViewCalls.DATACENTERS));
 
   /// A network thread may encode or update a view with so many rows.

@@ -197,8 +197,7 @@ public final class Views implements AutoCloseable {
     if (closed || token.length() > AclResolver.MAX_SECRET_LENGTH) {
       throw NoViewException.refused("this agent is stopping, or the token is too long");
     }
-    boolean isRemote = !datacenter.isEmpty() && context.cluster().router().isRemote(datacenter);
-    var key = new Key(subject, isRemote ? datacenter : "", hash(token));
+    Key key = key(subject, datacenter, token);
     var known = (Subscription<E>) subscriptions.get(key);
     if (known == null) {
       known =
@@ -207,6 +206,26 @@ public final class Views implements AutoCloseable {
     }
     known.use(token);
     return known;
+  }
+
+  /// Returns the view that the agent has, with its age as the last contact; empty if it has none,
+  /// or an outdated one. It calls no server, creates no view, and does not count as a read.
+  @SuppressWarnings("unchecked") // equal subjects have the same type of rows
+  public <E> Optional<ViewAnswer<View<E>>> peek(
+      Subject<E> subject, String datacenter, String token) {
+    var subscription = (Subscription<E>) subscriptions.get(key(subject, datacenter, token));
+    ViewCopy<E> copy = subscription == null ? null : subscription.lastKnown();
+    long nowNanos = context.clock().nanos();
+    if (copy == null || copy.hasExpired(nowNanos)) {
+      return Optional.empty();
+    }
+    var contact = new ReplicaStatus.Contact(true, copy.age(nowNanos));
+    return Optional.of(new ViewAnswer<>(copy.view(), Source.SERVER, contact, true));
+  }
+
+  private Key key(Subject<?> subject, String datacenter, String token) {
+    boolean isRemote = !datacenter.isEmpty() && context.cluster().router().isRemote(datacenter);
+    return new Key(subject, isRemote ? datacenter : "", hash(token));
   }
 
   private Bytes hash(String token) {
@@ -321,8 +340,9 @@ public final class Views implements AutoCloseable {
   <E> CompletableFuture<ViewAnswer<View<E>>> get(Subscription<E> subscription, Demand demand) {
     Subscription.State<E> state = subscription.state();
     ViewCopy<E> copy = state.copy();
-    // Names that do not exist would cost the servers more as subscriptions than as single calls.
-    if (demand.follows() && (demand.level() != Level.FOLLOWED || !state.isEmpty())) {
+    // A missing name that is rarely asked for costs more as a subscription than as single calls.
+    if (demand.follows()
+        && (demand.level() != Level.FOLLOWED || !state.isEmpty() || subscription.isPopular())) {
       subscription.keepFollowing();
     }
     ViewAnswer<View<E>> recent = copy == null ? null : ifRecent(subscription, state, copy, demand);
@@ -401,7 +421,10 @@ public final class Views implements AutoCloseable {
           if (copy == null) {
             throw NoViewException.refused("the view was closed");
           }
-          if (demand.follows() && (!copy.view().isEmpty() || demand.level() == Level.CACHED)) {
+          boolean followsEmpty =
+              demand.level() == Level.CACHED
+                  || (demand.level() == Level.FOLLOWED && subscription.isPopular());
+          if (demand.follows() && (!copy.view().isEmpty() || followsEmpty)) {
             subscription.follow();
           }
           ReplicaStatus.Contact contact = copy.provenance().contact();

@@ -54,6 +54,10 @@ public record LookupResult(
   static final LookupResult NO_NAME =
       of(Answer.empty(Rcode.NXDOMAIN), Name.root, Map.of(), Optional.empty());
 
+  /// As [#NO_NAME], for a token that may not read all names.
+  static final LookupResult NO_READABLE_NAME =
+      of(Answer.empty(Rcode.NXDOMAIN).asRestricted(), Name.root, Map.of(), Optional.empty());
+
   /// The type, the class, the TTL and the length, between the owner and the data of a record.
   private static final int FIXED_BYTES = 10;
 
@@ -124,6 +128,11 @@ public record LookupResult(
     } catch (IOException e) {
       throw new ApiException(ErrorKind.INTERNAL, "a server has sent a malformed DNS record", e);
     }
+  }
+
+  /// Whether nothing has the name, as opposed to records of the asked type.
+  boolean isMiss() {
+    return rcode == Rcode.NXDOMAIN || rcode == Rcode.REFUSED;
   }
 
   /// Whether the instances are sorted by their distance from the client.

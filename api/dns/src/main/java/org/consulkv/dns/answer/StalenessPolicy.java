@@ -34,6 +34,11 @@ public final class StalenessPolicy {
         level, config.maxStale(), Duration.ZERO, maxAge(config), false, TIMEOUT, true);
   }
 
+  /// The list of datacenters cannot be followed.
+  static Demand ofDatacenters(Duration maxAge) {
+    return new Demand(Level.CACHED, QueryOptions.ANY_AGE, maxAge, maxAge, false, TIMEOUT, true);
+  }
+
   public static QueryOptions options(DnsConfig config) {
     if (!config.allowStale()) {
       return QueryOptions.DEFAULT;

@@ -1,5 +1,7 @@
 package org.consulkv.dns.answer;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +14,8 @@ import org.consulkv.cache.view.Views;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.dns.lookup.Target;
+import org.consulkv.dns.lookup.Target.Kind;
 import org.consulkv.dns.lookup.Topic;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
@@ -22,6 +26,7 @@ import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.xbill.DNS.Name;
@@ -39,6 +44,7 @@ public record ViewAnswers(
     Cluster cluster,
     String node,
     SharedAnswers shared,
+    MissingNames missing,
     LongSupplier serial,
     Executor workers) {
   /// Answers a query about a service from its instances; at once if the agent follows them and has
@@ -49,10 +55,30 @@ public record ViewAnswers(
   public CompletableFuture<Optional<EncodedAnswer>> ofService(LookupRequest request, String token) {
     Topic topic = request.topic();
     var subject = new ServiceSubject(topic.service().orElseThrow());
+    if (!missing.areFrequent(Kind.SERVICE, request.config())
+        || views.peek(subject, topic.datacenter(), token).isPresent()) {
+      return fromView(request, subject, token);
+    }
+    return missing
+        .decide(request, new Target(Kind.SERVICE, subject.name()), token)
+        .thenCompose(verdict ->
+            switch (verdict) {
+              case ASK -> fromView(request, subject, token);
+              case MISSING -> completedFuture(encode(request, missing.result(Kind.SERVICE)));
+              case OVER_BUDGET -> completedFuture(Optional.empty());
+            });
+  }
+
+  private CompletableFuture<Optional<EncodedAnswer>> fromView(
+      LookupRequest request, ServiceSubject subject, String token) {
+    Topic topic = request.topic();
     return views
         .get(subject, topic.datacenter(), token, StalenessPolicy.ofService(request.config()))
         .thenCompose(found -> {
           View<Health> view = found.value();
+          if (view.isEmpty() && !found.wasKnown()) { // one that is read often is followed
+            missing.count(Kind.SERVICE, view.position().permissions() != 0);
+          }
           // Only through compression do the records of a shared response get each client's
           // spelling.
           DnsQuery general = request.query().general(request.config().compression());
@@ -72,12 +98,16 @@ public record ViewAnswers(
                           request.question().of(name)));
         })
         .exceptionally(failure -> {
-          Throwable cause = AsyncErrors.cause(failure);
-          if (!(cause instanceof NoViewException || cause instanceof ApiException)) {
-            AsyncErrors.report(cause);
-          }
+          reportIfUnexpected(failure);
           return Optional.empty();
         });
+  }
+
+  static void reportIfUnexpected(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    if (!(cause instanceof NoViewException || cause instanceof ApiException)) {
+      AsyncErrors.report(cause);
+    }
   }
 
   /// Answers any query with a [RemoteLookup], or with a stale result.
@@ -88,6 +118,48 @@ public record ViewAnswers(
   ///
   /// @return empty for an address that the catalog does not contain
   public CompletableFuture<Optional<EncodedAnswer>> lookUp(LookupRequest request, String token) {
+    Target target = Target.of(request.zone(), request.question());
+    Kind kind = target.kind();
+    if (!missing.areFrequent(kind, request.config())) {
+      return ask(request, kind, token);
+    }
+    Optional<ViewAnswer<LookupResult>> last =
+        views
+            .peek(RemoteLookup.of(request, node, null), request.topic().datacenter(), token)
+            .map(found -> found.with(found.value().rows().getFirst()));
+    if (last.isPresent() && !last.get().value().isMiss()) {
+      return ask(request, kind, token);
+    }
+    return missing
+        .decide(request, target, token)
+        .thenCompose(verdict ->
+            switch (verdict) {
+              case ASK -> ask(request, kind, token);
+              case MISSING -> completedFuture(encode(request, missing.result(kind)));
+              case OVER_BUDGET ->
+                  last.map(miss -> repeat(request, kind, token, miss))
+                      .orElseGet(() -> refuse(kind));
+            });
+  }
+
+  private CompletableFuture<Optional<EncodedAnswer>> repeat(
+      LookupRequest request, Kind kind, String token, ViewAnswer<LookupResult> miss) {
+    return miss.contact().last().compareTo(MissingNames.MAX_AGE) <= 0
+        ? completedFuture(encode(request, miss.value()))
+        : ask(request, kind, token);
+  }
+
+  /// Most addresses are not in the catalog, so their reverse lookups still go to the recursors.
+  private static CompletableFuture<Optional<EncodedAnswer>> refuse(Kind kind) {
+    return kind == Kind.ADDRESS
+        ? completedFuture(Optional.empty())
+        : CompletableFuture.failedFuture(
+            new ApiException(
+                ErrorKind.TOO_MANY_REQUESTS, "too many DNS queries for names that do not exist"));
+  }
+
+  private CompletableFuture<Optional<EncodedAnswer>> ask(
+      LookupRequest request, Kind kind, String token) {
     long deadlineNanos = cluster.router().nanos() + RemoteLookup.TIMEOUT.toNanos();
     return views
         .get(
@@ -97,8 +169,12 @@ public record ViewAnswers(
             StalenessPolicy.ofLookup(request.config()))
         .thenCompose(found -> {
           LookupResult result = found.value().rows().getFirst();
-          return result.dependsOnAsker() && found.source() != ViewAnswer.Source.LAST_KNOWN
-              ? execute(request, token)
+          boolean isCurrent = found.source() != ViewAnswer.Source.LAST_KNOWN;
+          if (isCurrent) {
+            countIfMiss(kind, result);
+          }
+          return result.dependsOnAsker() && isCurrent
+              ? execute(request, kind, token)
               : encode(
                   request,
                   request.query().general(false),
@@ -109,24 +185,37 @@ public record ViewAnswers(
         .exceptionallyCompose(failure ->
             AsyncErrors.cause(failure) instanceof NoViewException
                     && cluster.router().nanos() - deadlineNanos < 0
-                ? execute(request, token)
+                ? execute(request, kind, token)
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<Optional<EncodedAnswer>> execute(LookupRequest request, String token) {
+  private CompletableFuture<Optional<EncodedAnswer>> execute(
+      LookupRequest request, Kind kind, String token) {
     var options =
         CallOptions.of(token, StalenessPolicy.options(request.config()))
             .in(request.topic().datacenter());
-    var builder = new ResponseBuilder(request.config(), false);
     return cluster
         .execute(RemoteLookup.of(request, node, request.question().asker()), options)
         .exceptionallyCompose(failure ->
             RpcErrors.isUnknownDatacenter(failure)
-                ? CompletableFuture.completedFuture(LookupResult.NO_NAME)
+                ? completedFuture(LookupResult.NO_NAME)
                 : CompletableFuture.failedFuture(failure))
-        .thenApply(result ->
-            toAnswer(request, result)
-                .map(it -> request.encode(request.query().general(false), it, builder)));
+        .thenApply(result -> {
+          countIfMiss(kind, result);
+          return encode(request, result);
+        });
+  }
+
+  private void countIfMiss(Kind kind, LookupResult result) {
+    if (result.isMiss()) {
+      missing.count(kind, result.restricted());
+    }
+  }
+
+  private Optional<EncodedAnswer> encode(LookupRequest request, LookupResult result) {
+    var builder = new ResponseBuilder(request.config(), false);
+    return toAnswer(request, result)
+        .map(it -> request.encode(request.query().general(false), it, builder));
   }
 
   private Optional<Answer> toAnswer(LookupRequest request, LookupResult result) {

@@ -133,7 +133,7 @@ public record Answer(
     this(rcode, choices, order, most, authority, extras, false, false);
   }
 
-  Answer asRestricted() {
+  public Answer asRestricted() {
     return new Answer(rcode, choices, order, most, authority, extras, true, belowThreshold);
   }
 

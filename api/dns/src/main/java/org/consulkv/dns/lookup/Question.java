@@ -2,6 +2,7 @@ package org.consulkv.dns.lookup;
 
 import java.net.InetAddress;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
 
 /// The question of a DNS query.
 ///
@@ -14,5 +15,10 @@ public record Question(Name name, int type, InetAddress asker) {
   /// The same question for another name, such as the target of an alias.
   public Question of(Name other) {
     return new Question(other, type, asker);
+  }
+
+  /// Whether the answer is the same for every name in the zone.
+  boolean isAboutZone() {
+    return type == Type.AXFR || type == Type.IXFR || type == Type.SOA || type == Type.NS;
   }
 }

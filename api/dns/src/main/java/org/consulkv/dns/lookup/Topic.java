@@ -3,7 +3,6 @@ package org.consulkv.dns.lookup;
 import java.util.Optional;
 import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
-import org.xbill.DNS.Type;
 
 /// The parts of a question that decide where its answer comes from.
 ///
@@ -17,11 +16,12 @@ public record Topic(String datacenter, Optional<String> service, Optional<String
         zone.contains(question.name())
             ? ParsedName.of(zone.labels(question.name()), type)
             : new ParsedName.Unknown();
-    boolean isAboutZone =
-        type == Type.AXFR || type == Type.IXFR || type == Type.SOA || type == Type.NS;
+
     return new Topic(
         zone.isElsewhere(name) ? name.datacenter().orElseThrow() : "",
-        name instanceof OfService it && !isAboutZone ? Optional.of(it.service()) : Optional.empty(),
+        name instanceof OfService it && !question.isAboutZone()
+            ? Optional.of(it.service())
+            : Optional.empty(),
         name instanceof OfQuery it ? Optional.of(it.nameOrId()) : Optional.empty());
   }
 }

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
@@ -83,6 +84,25 @@ public final class CatalogReads {
     @Override
     public @Nullable Object version(Snapshot snapshot) {
       return options.isInNaturalOrder() ? snapshot.version(CatalogTables.NODES) : null;
+    }
+  }
+
+  /// The names and ids of all nodes, from which an agent answers DNS queries for missing ones.
+  public record NodeNames() implements CatalogRead<List<String>>, CachedRead<List<String>> {
+    @Override
+    public Indexed<List<String>> evaluate(ReadContext context) {
+      return CatalogQueries.nodes(context.snapshot(), context.watches())
+          .map(all ->
+              all.stream()
+                  .filter(node -> CatalogPermissions.mayRead(context.authorizer(), node))
+                  .flatMap(node -> Stream.of(node.name(), node.id()))
+                  .filter(name -> !name.isEmpty())
+                  .toList());
+    }
+
+    @Override
+    public ResultFilter<List<String>> filter() {
+      return ReadableResults.whileReading();
     }
   }
 
