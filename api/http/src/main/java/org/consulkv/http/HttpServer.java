@@ -69,6 +69,7 @@ import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.http.security.audit.AuditLog;
 import org.consulkv.http.security.audit.AuditedCalls;
 import org.consulkv.http.security.keyring.KeyringRoutes;
+import org.consulkv.http.stream.ProxyRestarts;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -282,7 +283,8 @@ public final class HttpServer implements AutoCloseable {
       ReadHandler reading,
       Executor mayBlock,
       CompletableFuture<ApiDispatcher> dispatcher) {
-    var kv = new KvRoutes(reading, agent.cluster(), agent.clock());
+    var restarts = new ProxyRestarts(agent.clock(), agent.cluster().router().timers());
+    var kv = new KvRoutes(reading, agent.cluster(), agent.clock(), restarts);
     Supplier<Routes> kvAndStatus =
         () -> {
           Routes routes = new Routes();
@@ -296,7 +298,7 @@ public final class HttpServer implements AutoCloseable {
         initial,
         () -> {
           Routes routes = kvAndStatus.get();
-          addRemaining(agent, config, reading, mayBlock, routes);
+          addRemaining(agent, config, reading, mayBlock, restarts, routes);
           new FindingsRoute(dispatcher.join()::open).addTo(routes);
           routes.measure(agent.metrics(), config.nodeName());
           ExcludedEndpoints.addTo(routes);
@@ -305,7 +307,12 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static void addRemaining(
-      Agent agent, ApiConfig config, ReadHandler reading, Executor mayBlock, Routes routes) {
+      Agent agent,
+      ApiConfig config,
+      ReadHandler reading,
+      Executor mayBlock,
+      ProxyRestarts restarts,
+      Routes routes) {
     new TxnRoutes(
             reading,
             config.datacenter(),
@@ -337,7 +344,7 @@ public final class HttpServer implements AutoCloseable {
             agent.resources().openRequests(),
             agent.router().timers());
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
-    addLocal(agent, config, filters, mayBlock, routes);
+    addLocal(agent, config, filters, mayBlock, restarts, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
     new DiagnosticsRoutes(
@@ -364,12 +371,17 @@ public final class HttpServer implements AutoCloseable {
 
   /// Adds the routes for this agent's own services, checks, members and tokens.
   private static void addLocal(
-      Agent agent, ApiConfig config, LocalFilters filters, Executor mayBlock, Routes routes) {
+      Agent agent,
+      ApiConfig config,
+      LocalFilters filters,
+      Executor mayBlock,
+      ProxyRestarts restarts,
+      Routes routes) {
     WaitTimes waits = new WaitTimes(agent.randomSource(), config.defaultWait(), config.maxWait());
     var changes = new LocalChanges(agent, mayBlock);
     var registry =
         new RegistryChoice(agent.cluster(), agent.local(), agent.config().agentless().enabled());
-    var agentless = new AgentlessRequests(agent, changes);
+    var agentless = new AgentlessRequests(agent, changes, restarts);
     new ServiceRoutes(
             agent.local(),
             agent.registrations(),
@@ -380,7 +392,8 @@ public final class HttpServer implements AutoCloseable {
             registry,
             agentless)
         .addTo(routes);
-    new CheckRoutes(agent.local(), agent.registrations(), changes, filters, registry, agentless)
+    new CheckRoutes(
+            agent.local(), agent.registrations(), changes, filters, registry, agentless, restarts)
         .addTo(routes);
     new LocalHealthRoutes(agent.local(), config.datacenter(), filters, registry, agentless)
         .addTo(routes);

@@ -52,6 +52,10 @@ public final class RemoteRegistry {
                     AgentlessCalls.INSTANCES_READ,
                     EncodedList.codec(AgentlessCalls.INSTANCE_LIST, AgentlessCalls.INSTANCE)))
             .accepting(MAX_REQUEST_BYTES),
+        RemoteOperation.read(AgentlessCalls.ADDRESS)
+            .accepting(MAX_REQUEST_BYTES)
+            .internal()
+            .shortResult(),
         RemoteOperation.read(AgentlessCalls.EXISTING)
             .accepting(MAX_REQUEST_BYTES)
             .internal()

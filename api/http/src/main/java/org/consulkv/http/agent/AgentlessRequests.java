@@ -4,6 +4,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.stream.LeaderPresences;
 import org.consulkv.http.stream.Presences;
+import org.consulkv.http.stream.ProxyRestarts;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.DiscardedOutput;
 import org.consulkv.ports.PresenceOutput;
@@ -57,11 +59,11 @@ public final class AgentlessRequests {
   private final LocalChanges changes;
   private final LeaderPresences presences;
 
-  public AgentlessRequests(Agent agent, LocalChanges changes) {
+  public AgentlessRequests(Agent agent, LocalChanges changes, ProxyRestarts restarts) {
     this.agent = agent;
     this.changes = changes;
     cluster = agent.cluster();
-    presences = new LeaderPresences(cluster);
+    presences = new LeaderPresences(cluster, restarts);
   }
 
   /// A local service with the same id is replaced, as by any registration with this agent.
@@ -182,6 +184,11 @@ public final class AgentlessRequests {
     @Override
     public Read<String> id() {
       return new AgentlessOperations.TtlRegistration(checkId);
+    }
+
+    @Override
+    public Optional<Read<String>> address() {
+      return Optional.of(new AgentlessOperations.AddressOfCheck(checkId));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.consulkv.http.agent;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.Presences;
+import org.consulkv.http.stream.ProxyRestarts;
 import org.consulkv.registry.local.LocalCheck;
 import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalState;
@@ -51,7 +53,7 @@ public final class CheckRoutes {
   private final Registrations registrations;
   private final LocalChanges changes;
   private final LocalFilters filters;
-  private final Presences presences = new Presences();
+  private final Presences presences;
   private final RegistryChoice registry;
   private final AgentlessRequests agentless;
 
@@ -61,7 +63,9 @@ public final class CheckRoutes {
       LocalChanges changes,
       LocalFilters filters,
       RegistryChoice registry,
-      AgentlessRequests agentless) {
+      AgentlessRequests agentless,
+      ProxyRestarts restarts) {
+    presences = new Presences(restarts);
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
@@ -278,10 +282,12 @@ public final class CheckRoutes {
           () -> {
             CheckDefinition reached = state.check(id).map(LocalCheck::definition).orElse(null);
             return heartbeat(request, id, status, output)
-                .thenApply(_ -> _ -> reportLoss(request, id, reached));
+                .thenApply(_ -> new LocalRegistration(request, id, reached));
           });
     } else {
-      request.follow(heartbeat(request, id, status, output), _ -> acknowledge(request, id));
+      CompletableFuture<?> written = heartbeat(request, id, status, output);
+      presences.renewed(FoldedName.of(id));
+      request.follow(written, _ -> acknowledge(request, id));
     }
   }
 
@@ -323,16 +329,39 @@ public final class CheckRoutes {
     return check;
   }
 
-  /// The token, or the service of the check, may have changed since the request was opened.
-  private CompletableFuture<?> reportLoss(
-      ApiRequest request, String id, @Nullable CheckDefinition reached) {
-    var admitted = new CompletableFuture<Boolean>();
-    request.authorizeAgain(() -> admitted.complete(true), admitted::completeExceptionally);
-    return admitted.thenRun(() -> {
-      if (reached != null && state.check(id).isPresent()) {
-        authorize(request, id);
-        registrations.presenceLost(reached);
-      }
-    });
+  /// The local check that a presence request has reached.
+  private final class LocalRegistration implements Presences.Registration {
+    private final ApiRequest request;
+    private final String checkId;
+    private final @Nullable CheckDefinition reached;
+
+    LocalRegistration(ApiRequest request, String checkId, @Nullable CheckDefinition reached) {
+      this.request = request;
+      this.checkId = checkId;
+      this.reached = reached;
+    }
+
+    @Override
+    public String address() {
+      return state
+          .check(checkId)
+          .flatMap(check -> state.service(check.serviceId()))
+          .map(local -> local.service().address())
+          .filter(address -> !address.isEmpty())
+          .orElseGet(() -> state.node().address());
+    }
+
+    /// The token, or the service of the check, may have changed since the request was opened.
+    @Override
+    public CompletableFuture<?> reportLoss(String latestRequest, Duration age) {
+      var admitted = new CompletableFuture<Boolean>();
+      request.authorizeAgain(() -> admitted.complete(true), admitted::completeExceptionally);
+      return admitted.thenRun(() -> {
+        if (reached != null && state.check(checkId).isPresent()) {
+          authorize(request, checkId);
+          registrations.presenceLost(reached);
+        }
+      });
+    }
   }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiErrors;
@@ -50,7 +51,8 @@ import org.consulkv.state.Indexed;
 ///
 /// A loss that an outage has kept from the leader is repeated, because a new leader would even
 /// restart the TTL. The client may have reconnected meanwhile, to any agent. So each repetition
-/// names its age, and the leader ignores it if it has received a heartbeat since the loss.
+/// names its age, and the leader ignores it if it has received a heartbeat since the loss. The same
+/// holds for a loss that [ProxyRestarts] has delayed.
 ///
 /// Threading: thread-safe.
 public final class LeaderPresences {
@@ -64,7 +66,7 @@ public final class LeaderPresences {
   private static final Set<ErrorKind> TEMPORARY =
       Set.of(ErrorKind.NO_LEADER, ErrorKind.UNKNOWN_OUTCOME, ErrorKind.OVERLOADED);
 
-  private final Presences presences = new Presences();
+  private final Presences presences;
   private final RandomSource random;
   private final Backoff backoff;
   private final Cluster cluster;
@@ -75,6 +77,9 @@ public final class LeaderPresences {
     /// Reads the id of its current registration; empty if there is none. The index of the result
     /// rises when a presence request is opened.
     Read<String> id();
+
+    /// Reads the address of its instance; empty for a key.
+    Optional<Read<String>> address();
 
     /// @param id the one that the check must have; empty for any
     Action<Void> heartbeat(String id, Beat beat);
@@ -89,7 +94,8 @@ public final class LeaderPresences {
     }
   }
 
-  public LeaderPresences(Cluster cluster) {
+  public LeaderPresences(Cluster cluster, ProxyRestarts restarts) {
+    presences = new Presences(restarts);
     this.cluster = cluster;
     random = cluster.router().randomSource();
     backoff = Backoff.slow(random);
@@ -162,12 +168,29 @@ public final class LeaderPresences {
     private final String id;
     private final String request;
     private final CallOptions options;
+    private final CompletableFuture<String> address;
 
     TtlCheck(Target target, String id, String request, CallOptions options) {
       this.target = target;
       this.request = request;
       this.id = id;
       this.options = options;
+      address = target.address().map(this::readAddress).orElseGet(() -> completedFuture(""));
+    }
+
+    /// The request does not wait for it, and works without it: servers of release 2.1 lack the
+    /// operation.
+    private CompletableFuture<String> readAddress(Read<String> read) {
+      CallOptions anyServer =
+          CallOptions.of(options.token(), QueryOptions.STALE).in(options.datacenter());
+      return cluster
+          .read(read, anyServer.withoutHolding())
+          .handle((found, failure) -> failure == null ? found.value() : "");
+    }
+
+    @Override
+    public String address() {
+      return address.getNow("");
     }
 
     @Override
@@ -181,8 +204,8 @@ public final class LeaderPresences {
     }
 
     @Override
-    public CompletableFuture<?> reportLoss(String latestRequest) {
-      return sendLoss(latestRequest, cluster.router().nanos(), Duration.ZERO, options);
+    public CompletableFuture<?> reportLoss(String latestRequest, Duration age) {
+      return sendLoss(latestRequest, cluster.router().nanos() - age.toNanos(), age, options);
     }
 
     /// Completes after one attempt, so that repetitions do not delay the next request for the

@@ -1,6 +1,5 @@
 package org.consulkv.http.stream;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,6 +20,7 @@ import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// Ties TTL checks to open requests. A heartbeat with `?presence` stays open, and when its client
 /// closes it, this agent reports the check as critical. The kernel closes the sockets of a process
-/// that dies, so that takes milliseconds instead of a TTL.
+/// that dies, so that takes about 50 ms instead of a TTL.
 ///
 /// Each request has two steps: its heartbeat, and its end. The steps of all requests for one check
 /// run one after another. For a key or an agentless instance they are calls to the leader, which
@@ -46,7 +46,9 @@ import org.slf4j.LoggerFactory;
 /// - the client ended it. If this agent stops, sheds load or enforces a timeout, it has learned
 ///   nothing about the client;
 /// - no other request for the check is present. So a client can replace its connection, and a new
-///   process can take over from an old one.
+///   process can take over from an old one;
+/// - none is opened before [ProxyRestarts] releases the report, which is then a third step. If that
+///   has waited for the client to return, an ordinary heartbeat in that time cancels it too.
 ///
 /// A request belongs to one [Registration] of its check. When that is removed or replaced, the
 /// request ends with status 404. Until then it neither fails its successor nor keeps it passing.
@@ -57,7 +59,12 @@ public final class Presences {
   private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
+  private final ProxyRestarts restarts;
   private final Map<Object, Subject> subjects = new HashMap<>();
+
+  public Presences(ProxyRestarts restarts) {
+    this.restarts = restarts;
+  }
 
   /// The requests for one check.
   private static final class Subject {
@@ -69,6 +76,12 @@ public final class Presences {
 
     /// The requests between their two steps, by [Registration#id]. Only steps use it.
     private final Map<String, Present> present = new HashMap<>();
+
+    /// The requests whose loss is not reported yet, likewise.
+    private final Map<String, Presence> lost = new HashMap<>();
+
+    /// The time of the last call of [#renewed]; null before the first.
+    private volatile @Nullable Long renewedNanos;
   }
 
   /// @param latest the [Registration#request] of the last one that was opened
@@ -87,11 +100,15 @@ public final class Presences {
       return "";
     }
 
+    /// The address of its instance; empty if there is none, or if it is unknown.
+    String address();
+
     /// Reports it as critical with [PresenceOutput#LOST], if it still exists and the request's
     /// token still permits that. Runs on the event loop of the request.
     ///
     /// @param latestRequest the last [#request] for it that this agent has opened. All have ended
-    CompletableFuture<?> reportLoss(String latestRequest);
+    /// @param age a heartbeat within this time cancels the loss, unless [#renewed] reports those
+    CompletableFuture<?> reportLoss(String latestRequest, Duration age);
 
     /// Watches for its removal, unless [#checkRemoved] reports that. Returns the action that stops
     /// watching.
@@ -162,6 +179,14 @@ public final class Presences {
     open.forEach(Presence::removed);
   }
 
+  /// Records an ordinary heartbeat for a check that this agent runs.
+  public synchronized void renewed(Object check) {
+    Subject subject = subjects.get(check);
+    if (subject != null) {
+      subject.renewedNanos = restarts.nanos();
+    }
+  }
+
   /// Warns that the loss of a presence will not be reported.
   public static void warnOfUnreportedLoss(Object check, Throwable cause) {
     LOG.atWarn()
@@ -188,12 +213,20 @@ public final class Presences {
     private @Nullable Registration registration;
 
     private boolean ended;
+    private final String peer;
+    private final long openedNanos = restarts.nanos();
+
+    /// Null unless it was lost. Only steps use it.
+    private Timers.@Nullable Scheduled report;
+
+    private volatile boolean isRemoved;
 
     Presence(ApiRequest request, Duration wait, Object check, Subject subject) {
       this.request = request;
       this.wait = wait;
       this.check = check;
       this.subject = subject;
+      peer = request.clientIp();
       loop = request.exchange().loop();
       format = EventStream.format(request).orElse(EventFormat.NDJSON);
     }
@@ -213,6 +246,11 @@ public final class Presences {
 
     private void established(Registration reached) {
       registration = reached;
+      Presence earlier = subject.lost.remove(reached.id());
+      if (earlier != null) {
+        Objects.requireNonNull(earlier.report).cancel();
+        earlier.forget();
+      }
       subject.present.merge(
           reached.id(),
           new Present(1, reached.request()),
@@ -241,6 +279,7 @@ public final class Presences {
 
     /// May be called on any thread.
     void removed() {
+      isRemoved = true;
       loop.execute(() ->
           end(new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered or replaced")));
     }
@@ -288,37 +327,54 @@ public final class Presences {
       if (lines != null) {
         lines.cancel(false);
       }
-      AsyncErrors.whenDone(
-          step(() -> leave(byClient), failure -> warnOfUnreportedLoss(check, failure)),
-          (_, _) -> forget());
+      step(() -> leave(byClient), this::abandon);
       return true;
     }
 
     private CompletableFuture<?> leave(boolean byClient) {
-      if (registration == null) {
+      Registration left = registration;
+      if (left == null) {
+        forget();
         return DONE;
       }
-      Present all = Objects.requireNonNull(subject.present.remove(registration.id()));
+      Present all = Objects.requireNonNull(subject.present.remove(left.id()));
       if (all.count() > 1) {
-        subject.present.put(registration.id(), new Present(all.count() - 1, all.latest()));
+        subject.present.put(left.id(), new Present(all.count() - 1, all.latest()));
+      }
+      if (all.count() > 1 || !byClient) {
+        forget();
         return DONE;
       }
-      return byClient ? registration.reportLoss(all.latest()) : DONE;
+      Consumer<Duration> due = age -> step(() -> report(left, all.latest(), age), this::abandon);
+      report = restarts.add(new ProxyRestarts.Loss(peer, left.address(), openedNanos, due));
+      subject.lost.put(left.id(), this);
+      return DONE;
+    }
+
+    private CompletableFuture<?> report(Registration left, String latest, Duration age) {
+      boolean isStillLost = subject.lost.remove(left.id(), this);
+      Long renewedNanos = subject.renewedNanos;
+      boolean isRenewed = renewedNanos != null && restarts.nanos() - renewedNanos < age.toNanos();
+      return (isStillLost && !isRenewed && !isRemoved ? left.reportLoss(latest, age) : DONE)
+          .thenRun(this::forget);
+    }
+
+    private void abandon(Throwable failure) {
+      warnOfUnreportedLoss(check, failure);
+      forget();
     }
 
     private void forget() {
       synchronized (Presences.this) {
         subject.requests.remove(this);
         if (subject.requests.isEmpty()) {
-          subjects.remove(check);
+          subjects.remove(check, subject);
         }
       }
     }
 
     /// Runs work on the event loop after all earlier steps for the check.
-    @CanIgnoreReturnValue
-    private CompletableFuture<?> step(
-        Supplier<CompletableFuture<?>> work, Consumer<Throwable> failed) {
+    private void step(Supplier<CompletableFuture<?>> work, Consumer<Throwable> failed) {
       synchronized (Presences.this) {
         subject.lastStep =
             subject
@@ -330,7 +386,6 @@ public final class Presences {
                       return null;
                     },
                     loop);
-        return subject.lastStep;
       }
     }
   }

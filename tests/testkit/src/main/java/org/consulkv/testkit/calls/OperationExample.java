@@ -53,6 +53,7 @@ public record OperationExample(
               action(
                   BEATING, "", 1, "beating", 3, Message.of(1, "passing", 2, "note", 3, "request"));
           case "agentless.ttl-registration" -> action(BEATING, "", 1, "beating");
+          case "agentless.address" -> action(BEATING, "", 1, "beating");
           case "agentless.instances" -> read(READ, "beating", 2, "beating");
           case "agentless.existing" -> read(READ, "beating", 1, "beating");
           case "catalog.view" -> read(READ, "protected", 1, node);
@@ -74,6 +75,7 @@ public record OperationExample(
           case "catalog.held" -> action("", "", 1, "web");
           case "catalog.datacenters" -> action("", "");
           case "catalog.instances" -> read(READ, ADDRESS, 1, "web", 3, node);
+          case "catalog.node-names" -> read(READ, "\n" + (char) node.length() + node);
           case "catalog.services" -> read(READ, "web");
           case "catalog.selected-services" -> read(READ, "web", 2, "ServiceName == web");
           case "config.changes" -> read(READ, "");

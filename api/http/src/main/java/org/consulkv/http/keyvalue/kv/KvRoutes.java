@@ -19,6 +19,7 @@ import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.http.stream.LeaderPresences;
 import org.consulkv.http.stream.Presences;
+import org.consulkv.http.stream.ProxyRestarts;
 import org.consulkv.http.stream.RowPolls;
 import org.consulkv.ports.Clock;
 import org.consulkv.routing.router.Cluster;
@@ -77,8 +78,8 @@ public final class KvRoutes {
   private final LeaderPresences presences;
 
   /// @param clock the one that dates changes, for ages such as `at=5m`
-  public KvRoutes(ReadHandler reading, Cluster cluster, Clock clock) {
-    presences = new LeaderPresences(cluster);
+  public KvRoutes(ReadHandler reading, Cluster cluster, Clock clock, ProxyRestarts restarts) {
+    presences = new LeaderPresences(cluster, restarts);
     this.clock = clock;
     changes = new ChangeFeeds(reading);
     this.reading = reading;
@@ -392,6 +393,11 @@ public final class KvRoutes {
     @Override
     public Read<String> id() {
       return new KeyCheckOperations.TtlCheckId(key);
+    }
+
+    @Override
+    public Optional<Read<String>> address() {
+      return Optional.empty();
     }
 
     @Override

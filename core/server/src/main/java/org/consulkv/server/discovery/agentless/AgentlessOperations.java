@@ -246,6 +246,37 @@ public final class AgentlessOperations {
     }
   }
 
+  /// The address of a check's instance; empty if there is none. An agent reads it for a presence
+  /// request, so it has the permission of a heartbeat.
+  public record AddressOfCheck(String checkId) implements Read<String> {
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return toWrite(ownerOfCheck(context, checkId));
+    }
+
+    @Override
+    public ResultFilter<String> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<String> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return state.indexed(
+          state.lastIndex(CatalogTables.SERVICES),
+          state
+              .first(AgentlessCheck.TTL, checkId, WatchSet.NONE)
+              .flatMap(row -> service(state, row.definition().serviceId()))
+              .map(Service::address)
+              .orElse(""));
+    }
+  }
+
   /// Sets the status of a TTL check, and restarts its TTL. It runs on the leader.
   ///
   /// @param registration the [TtlRegistration] that the check must have; empty for any
