@@ -9,12 +9,25 @@ has_systemd() {
   [ -d /run/systemd/system ]
 }
 
+# Sends the signal with which the installed unit restarts the agent, and waits up to a minute for its exit. Does nothing if that is
+# SIGTERM, as before release 2.2.
+stop_as_for_restart() {
+  [ "$(systemctl show --value --property=RestartKillSignal consul.service)" = 16 ] || return 0
+  agent=$(systemctl show --value --property=MainPID consul.service)
+  [ "$agent" -gt 0 ] && kill -16 "$agent" || return 0
+  for _ in $(seq 600); do
+    kill -0 "$agent" 2>/dev/null || return 0
+    sleep 0.1
+  done
+}
+
 # Java opens jars and libraries when it first needs them, so a running agent would mix the files of two releases.
 before_upgrade() {
   if has_systemd; then
     case $(systemctl is-active consul.service) in
       active | activating | reloading)
         touch $stopped_for_upgrade
+        stop_as_for_restart
         systemctl stop consul.service
         ;;
     esac

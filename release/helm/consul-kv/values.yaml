@@ -146,6 +146,9 @@ client:
   # A directory on each node, such as /var/lib/consul-kv, in which the agent keeps its services and checks when its pod
   # is replaced. The chart appends NAMESPACE/NAME. This needs the privileged Pod Security Standard.
   dataHostPath: ""
+  # Treats every end of a pod as a graceful restart: the node's services and locks stay for up to a minute, also when
+  # the node is drained. Needs dataHostPath.
+  gracefulRestart: false
   drainSeconds: 5
   # If you lower the memory limit below the request, lower the request too.
   resources:

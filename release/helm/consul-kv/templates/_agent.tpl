@@ -112,6 +112,12 @@ consul-kv/00-chart.hcl: |
   {{- else }}
   {{- /* The name of a deleted pod or node may never return. */}}
   advertise_reconnect_timeout = "1h"
+  {{- if $values.client.gracefulRestart }}
+  {{- if not $values.client.dataHostPath }}
+  {{- fail "client.gracefulRestart needs client.dataHostPath, in which the next pod finds the agent's services" }}
+  {{- end }}
+  graceful_restart_on_terminate = true
+  {{- end }}
   {{- if $values.secure.enabled }}
   auto_encrypt { dns_san = {{ include "consul-kv.serviceNames" (list $root (print $name "-client")) }} }
   {{- end }}

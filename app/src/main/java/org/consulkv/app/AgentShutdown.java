@@ -68,7 +68,10 @@ final class AgentShutdown {
   }
 
   private void handleSignal(Signals.Kind signal) {
-    boolean stops = signal == Signals.Kind.INTERRUPT || signal == Signals.Kind.TERMINATED;
+    boolean stops =
+        signal == Signals.Kind.INTERRUPT
+            || signal == Signals.Kind.TERMINATED
+            || signal == Signals.Kind.STACK_FAULT;
     if (stops) {
       deadline.start();
     }
@@ -84,7 +87,14 @@ final class AgentShutdown {
     switch (signal) {
       case HANGUP -> reload(running);
       case INTERRUPT -> end(running, !leave.skipOnInterrupt());
-      case TERMINATED -> end(running, leave.onTerminate());
+      case TERMINATED -> {
+        if (leave.restartsOnTerminate()) {
+          restart(running);
+        } else {
+          end(running, leave.onTerminate());
+        }
+      }
+      case STACK_FAULT -> restart(running);
       case USER_DEFINED_1 -> errors.print(running.metrics().dump().text());
       case ALARM, VIRTUAL_ALARM, PROFILING_ALARM, CPU_LIMIT, IO_POSSIBLE, POWER_FAILURE -> {}
     }
@@ -99,6 +109,11 @@ final class AgentShutdown {
     } finally {
       manager.ready();
     }
+  }
+
+  /// The announcement takes a few seconds at most, so a second signal does not cut it short.
+  private static void restart(Agent running) {
+    var _ = running.restart();
   }
 
   /// Stops the agent, gracefully after it has left the cluster; a second signal does not wait for

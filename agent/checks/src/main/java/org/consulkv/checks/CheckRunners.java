@@ -129,8 +129,8 @@ public final class CheckRunners implements AutoCloseable {
     start(check, within, null);
   }
 
-  /// @param resumed the status of a check that moves here from another agent, or null. Such a check
-  ///   has no grace period, and its thresholds apply to the first result too.
+  /// @param resumed the status of a check that comes from another agent or process, or null. Such a
+  ///   check has no grace period, and its thresholds apply to the first result too.
   public void start(CheckDefinition check, Duration within, @Nullable CheckStatus resumed) {
     if (check.probe().hasSeveralTypes()) {
       LOG.atWarn()
@@ -144,6 +144,9 @@ public final class CheckRunners implements AutoCloseable {
         old != null && old.check().definesSameCheck(check)
             ? old.grace()
             : new GracePeriod(check.gracePeriod(), clock);
+    if (resumed != null) {
+      grace.end();
+    }
     RunningCheck started = runner(check, grace, within);
     if (resumed != null && started instanceof PeriodicCheck periodic) {
       periodic.resume(resumed);

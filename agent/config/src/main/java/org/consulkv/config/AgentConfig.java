@@ -173,11 +173,16 @@ public record AgentConfig(
   }
 
   /// The signals on which the agent leaves its pools before it stops.
-  public record LeaveConfig(boolean onTerminate, boolean skipOnInterrupt) {
+  ///
+  /// @param restartsOnTerminate whether SIGTERM is a graceful restart; it overrides `onTerminate`
+  public record LeaveConfig(
+      boolean onTerminate, boolean skipOnInterrupt, boolean restartsOnTerminate) {
 
     static LeaveConfig of(ConfigValues values) {
       return new LeaveConfig(
-          values.flag("leave_on_terminate"), values.flag("skip_leave_on_interrupt"));
+          values.flag("leave_on_terminate"),
+          values.flag("skip_leave_on_interrupt"),
+          values.flag("graceful_restart_on_terminate"));
     }
   }
 

@@ -199,7 +199,7 @@ class AgentConfigTest {
                 StatsdConfig.NONE,
                 new OtlpConfig("", Map.of(), Duration.ofMinutes(1)),
                 new CertificateTelemetryConfig(true, Duration.ofMinutes(5), 7, 30, 90, false)));
-    assertThat(config.leave()).isEqualTo(new LeaveConfig(true, false));
+    assertThat(config.leave()).isEqualTo(new LeaveConfig(true, false, false));
     assertThat(config.process())
         .isEqualTo(
             new ProcessConfig(
@@ -218,7 +218,7 @@ class AgentConfigTest {
     assertThat(config.raft().multiplier()).isEqualTo(1);
     assertThat(config.ui().enabled()).isTrue();
     assertThat(config.log().level()).isEqualTo(LogLevel.DEBUG);
-    assertThat(config.leave()).isEqualTo(new LeaveConfig(false, true));
+    assertThat(config.leave()).isEqualTo(new LeaveConfig(false, true, false));
     assertThat(config.process())
         .isEqualTo(new ProcessConfig(Optional.empty(), Optional.empty(), true, false));
   }

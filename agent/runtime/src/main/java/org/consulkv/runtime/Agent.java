@@ -165,6 +165,13 @@ public interface Agent extends AutoCloseable {
   /// Leaves the cluster. Completes when the node has left; [#ended] completes afterwards.
   CompletableFuture<Void> leave();
 
+  /// Prepares a graceful restart: the agent does not leave, and its next process resumes with the
+  /// statuses of its checks. [#ended] completes afterwards, with the status 1, so that a supervisor
+  /// starts it again.
+  ///
+  /// @return completes within a few seconds; with the reason if the leader has not agreed to wait
+  CompletableFuture<Optional<String>> restart();
+
   /// Completes with the exit status of the process when the agent must stop: 0 after it left the
   /// cluster, 1 after a fatal error.
   CompletableFuture<Integer> ended();

@@ -249,6 +249,7 @@ record ClusterNode(
       RemoteOperation.Guard<String> claims) {
     var operations = new Cluster(router, server, methods, workers, requestLog);
     operations.add(NodeCatalog.OPERATIONS);
+    operations.add(List.of(NodeCatalog.restartOperation(claims)));
     operations.add(NodeKeyChecks.operations(claims));
     operations.add(RemoteRegistry.operations());
     operations.add(List.of(RemoteTokens.OPERATION, MaintenanceRelay.operation(claims)));

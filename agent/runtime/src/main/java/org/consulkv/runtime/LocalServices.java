@@ -24,6 +24,7 @@ import org.consulkv.registry.keycheck.KeyCheckRunner;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
 import org.consulkv.registry.keycheck.ServerChecks;
 import org.consulkv.registry.local.CatalogCheckSource;
+import org.consulkv.registry.local.CheckResumption;
 import org.consulkv.registry.local.CriticalServiceReaper;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.registry.local.LocalAliasSource;
@@ -37,7 +38,10 @@ import org.consulkv.registry.sync.SyncIntervals;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FencedWriter;
 import org.consulkv.runtime.self.NodeRegistration;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.telemetry.metrics.GaugeMetric;
@@ -52,6 +56,7 @@ final class LocalServices implements AutoCloseable {
   private final DeferredOutputs deferrals;
   private final CheckRunners runners;
   private final Registrations registrations;
+  private final CheckResumption resumption;
   private final CriticalServiceReaper reaper;
   private final AntiEntropy antiEntropy;
   private final CatalogEntryWatch entryWatch;
@@ -67,6 +72,7 @@ final class LocalServices implements AutoCloseable {
       DeferredOutputs deferrals,
       CheckRunners runners,
       Registrations registrations,
+      CheckResumption resumption,
       CriticalServiceReaper reaper,
       AntiEntropy antiEntropy,
       CatalogEntryWatch entryWatch,
@@ -80,6 +86,7 @@ final class LocalServices implements AutoCloseable {
     this.deferrals = deferrals;
     this.runners = runners;
     this.registrations = registrations;
+    this.resumption = resumption;
     this.reaper = reaper;
     this.antiEntropy = antiEntropy;
     this.entryWatch = entryWatch;
@@ -155,10 +162,19 @@ final class LocalServices implements AutoCloseable {
     } catch (ApiException e) {
       throw new AgentException(String.valueOf(e.getMessage()), e);
     }
+    var resumption =
+        new CheckResumption(
+            state,
+            registrations,
+            dependencies.identity().directory().map(DataDirectory::path),
+            dependencies.clock(),
+            dependencies.timers(),
+            virtual);
+    rollback.add(resumption::close);
     AntiEntropy antiEntropy =
         AntiEntropy.start(
             state,
-            catalog,
+            new ObservedCatalog(catalog, resumption),
             dependencies.timers(),
             dependencies.randomSource(),
             afterStart(node, dependencies, virtual),
@@ -238,6 +254,7 @@ final class LocalServices implements AutoCloseable {
         deferrals,
         runners,
         registrations,
+        resumption,
         CriticalServiceReaper.start(state, registrations, catalog, dependencies.timers(), virtual),
         antiEntropy,
         CatalogEntryWatch.start(
@@ -252,6 +269,25 @@ final class LocalServices implements AutoCloseable {
         formerNames,
         copyRemoval,
         coordinate(config, dependencies, cluster, catalog));
+  }
+
+  /// Shows each view to the [CheckResumption] before it is compared.
+  private record ObservedCatalog(NodeCatalog catalog, CheckResumption resumption)
+      implements AntiEntropy.Catalog {
+    @Override
+    public CompletableFuture<CatalogView> view() {
+      return catalog.view().thenCompose(resumption::observe);
+    }
+
+    @Override
+    public CompletableFuture<Void> change(CatalogCommand command, String token) {
+      return catalog.change(command, token);
+    }
+
+    @Override
+    public CompletableFuture<Void> fail(Check check) {
+      return catalog.fail(check);
+    }
   }
 
   /// Postpones tasks until a server has loaded its files, and `-secure` has created the tokens that
@@ -288,6 +324,10 @@ final class LocalServices implements AutoCloseable {
 
   Registrations registrations() {
     return registrations;
+  }
+
+  CheckResumption resumption() {
+    return resumption;
   }
 
   /// @throws AgentException if a definition cannot be registered; nothing changes then
@@ -332,6 +372,7 @@ final class LocalServices implements AutoCloseable {
     coordinate.ifPresent(CoordinateReporter::close);
     reaper.close();
     stopSyncing();
+    resumption.close();
     runners.close();
   }
 }

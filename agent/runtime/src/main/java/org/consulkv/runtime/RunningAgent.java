@@ -2,6 +2,7 @@ package org.consulkv.runtime;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ import org.consulkv.runtime.diagnostics.OverloadRows;
 import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.self.AgentSelfBuilder;
+import org.consulkv.runtime.self.GracefulRestart;
 import org.consulkv.runtime.server.ServerHealthGauges;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
@@ -90,6 +92,7 @@ public final class RunningAgent implements Agent {
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
+  private final GracefulRestart restart;
   private volatile LoadedConfig loaded;
 
   private RunningAgent(
@@ -132,6 +135,14 @@ public final class RunningAgent implements Agent {
             dependencies.resources().blocking());
     maintenance.start(cluster, node.server());
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
+    restart =
+        new GracefulRestart(
+            config,
+            node.operations(),
+            node.tokens()::agent,
+            cluster,
+            dependencies.clock(),
+            dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
 
@@ -271,6 +282,9 @@ public final class RunningAgent implements Agent {
       // Renewals are not refused, but those on new connections may not get through.
       ExpiryGuard expiry = agent.resources().expiry();
       agent.admission().duringOverload(_ -> expiry.missed(Duration.ZERO));
+      if (local.resumption().followsGracefulRestart()) {
+        agent.restart.returned();
+      }
       var _ = cluster.nameLost().thenRun(agent::nameLost);
       rollback.commit();
       return agent;
@@ -469,7 +483,8 @@ public final class RunningAgent implements Agent {
 
   @Override
   public List<Member> members(boolean wan) {
-    return cluster.members(wan);
+    Instant now = clock().now();
+    return cluster.members(wan).stream().map(member -> member.at(now)).toList();
   }
 
   @Override
@@ -527,10 +542,29 @@ public final class RunningAgent implements Agent {
 
   @Override
   public CompletableFuture<Void> leave() {
+    if (restart.isStarted()) {
+      // A supervisor may send SIGTERM to an agent that is already stopping.
+      return restart().thenAccept(_ -> {});
+    }
     local.stopSyncing(); // the servers remove this node from the catalog
     CompletableFuture<Void> left = leaveSequence.leave(config());
     var _ = left.thenRun(() -> ended.complete(0));
     return left;
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> restart() {
+    CompletableFuture<Optional<String>> announced = restart.announce();
+    var _ = announced.thenRun(() -> ended.complete(1));
+    return announced;
+  }
+
+  /// Saves the statuses of the checks if the agent stops for a [#restart]. [#close] calls it.
+  /// Blocks.
+  public void saveStatuses() {
+    if (restart.isStarted()) {
+      local.resumption().saveForRestart();
+    }
   }
 
   /// Prepares a server's stop so that no client sees an error: transfers leadership, refuses new
@@ -548,6 +582,8 @@ public final class RunningAgent implements Agent {
   @Override
   public void close() {
     SERVER_LOG.info("shutting down server");
+    restart.close();
+    saveStatuses();
     overloadSampling.close();
     viewPersistence.close();
     views.close();

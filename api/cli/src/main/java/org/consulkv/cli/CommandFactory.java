@@ -11,6 +11,7 @@ import org.consulkv.cli.agent.Leave;
 import org.consulkv.cli.agent.Members;
 import org.consulkv.cli.agent.Monitor;
 import org.consulkv.cli.agent.Reload;
+import org.consulkv.cli.agent.Restart;
 import org.consulkv.cli.agent.Validate;
 import org.consulkv.cli.agent.Version;
 import org.consulkv.cli.catalog.CatalogDatacenters;
@@ -118,6 +119,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "operator raft remove-peer" -> new RaftRemovePeer();
       case "operator raft transfer-leader" -> new RaftTransferLeader();
       case "reload" -> new Reload();
+      case "restart" -> new Restart();
       case "snapshot decode" -> new SnapshotDecode(agent.stateReader());
       case "snapshot inspect" -> new SnapshotInspect(agent.stateReader());
 

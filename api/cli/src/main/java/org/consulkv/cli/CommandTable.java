@@ -105,6 +105,7 @@ final class CommandTable {
           "operator upgrade status",
           "operator usage instances",
           "reload",
+          "restart",
           "rtt",
           "secure init",
           "services deregister",

@@ -440,6 +440,11 @@ final class FakeAgent implements Agent {
   public void reload() {}
 
   @Override
+  public CompletableFuture<Optional<String>> restart() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  @Override
   public CompletableFuture<Void> leave() {
     return CompletableFuture.completedFuture(null);
   }

@@ -12,6 +12,7 @@ import org.consulkv.server.discovery.conflict.CatalogReplacements;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.discovery.membership.AbsentMembers;
+import org.consulkv.server.discovery.membership.AgentRestarts;
 import org.consulkv.server.discovery.membership.Reconciler;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.removal.Removals;
@@ -55,10 +56,12 @@ final class DiscoveryComponents {
             config.datacenter());
     removals = new Removals(store::snapshot, clock, timers, dependencies.resources().blocking());
     members = new AbsentMembers(context.pool(), store::snapshot, clock, timers);
+    var restarts = new AgentRestarts(context.pool(), clock, timers);
     reconciler =
         new Reconciler(
             members,
             removals,
+            restarts,
             engine.writes,
             store::snapshot,
             clock,
@@ -78,6 +81,7 @@ final class DiscoveryComponents {
         .provide(CoordinateBatcher.class, coordinates)
         .provide(PreparedQueries.class, queries)
         .provide(Removals.class, removals)
+        .provide(AgentRestarts.class, restarts)
         .provide(VirtualNode.class, virtualNode)
         .provide(RecentRegistrations.class, new RecentRegistrations(clock))
         .provide(CatalogReplacements.class, new CatalogReplacements(clock))

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The healthy instances of a service, and those that it had just before it lost them all.
 ///
-/// When an agent restarts, all its instances leave discovery although they still serve. A list that
+/// When an agent crashes, all its instances leave discovery although they still serve. A list that
 /// is empty can serve no call, so callers use the former one for a grace period.
 ///
 /// Instances that fail for one cause can leave in several updates. So the former list has all that

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Use [#call], or use [#next()] and report the outcome with [#succeeded] or [#failed]. An instance
 /// whose calls fail is ejected for a time, even if its checks still pass.
 ///
-/// When an agent restarts, its instances leave discovery although they still serve. So if no
-/// healthy instance remains, the former ones get the calls for the [grace
+/// When an agent crashes, its instances leave discovery although they still serve. So if no healthy
+/// instance remains, the former ones get the calls for the [grace
 /// period][Options#emptyGracePeriod()].
 ///
 /// All balancers of a client for one service share one watch, which stops while they are

@@ -9,6 +9,7 @@ import org.consulkv.simulator.fault.ClockJump;
 import org.consulkv.simulator.fault.Compaction;
 import org.consulkv.simulator.fault.Crash;
 import org.consulkv.simulator.fault.Fault;
+import org.consulkv.simulator.fault.GracefulRestart;
 import org.consulkv.simulator.fault.LaggingFailover;
 import org.consulkv.simulator.fault.LeaderTransfer;
 import org.consulkv.simulator.fault.Partition;
@@ -54,6 +55,7 @@ record Swarm(
   static List<Fault> allFaults() {
     return List.of(
         new Crash(),
+        new GracefulRestart(),
         new Pause(),
         new Partition(),
         new BadNetwork(),

@@ -25,7 +25,7 @@ public final class GracePeriod {
     return ended || left.isNegative() ? Duration.ZERO : left;
   }
 
-  void end() {
+  public void end() {
     ended = true;
   }
 }

@@ -70,7 +70,6 @@ public final class PeriodicCheck implements RunningCheck {
 
   /// See [CheckRunners#start(CheckDefinition, Duration, CheckStatus)].
   public void resume(CheckStatus status) {
-    grace.end();
     synchronized (lock) {
       thresholds.resume(status);
     }

@@ -15,6 +15,9 @@ public final class Signals {
     HANGUP("HUP"),
     INTERRUPT("INT"),
     TERMINATED("TERM"),
+
+    /// Asks an agent for a graceful restart. Linux never sends it, and Java itself needs SIGUSR2.
+    STACK_FAULT("STKFLT"),
     USER_DEFINED_1("USR1"),
     ALARM("ALRM"),
     VIRTUAL_ALARM("VTALRM"),
@@ -63,7 +66,8 @@ public final class Signals {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> signalHandler = Class.forName("sun.misc.SignalHandler");
       for (Kind kind : kinds) {
-        if (kind == Kind.POWER_FAILURE && !"Linux".equals(System.getProperty("os.name"))) {
+        if ((kind == Kind.POWER_FAILURE || kind == Kind.STACK_FAULT)
+            && !"Linux".equals(System.getProperty("os.name"))) {
           continue;
         }
         Object proxy =

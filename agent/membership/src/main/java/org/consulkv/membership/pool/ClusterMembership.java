@@ -2,6 +2,7 @@ package org.consulkv.membership.pool;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,6 +201,17 @@ public final class ClusterMembership implements AutoCloseable {
   /// @param visible whether these agents take it for a server
   public void announceTakeover(String mode, boolean visible) {
     lan.announceTakeover(mode, visible);
+  }
+
+  /// Shows other members of the LAN pool that this agent [is restarting][Member#isRestarting].
+  public void announceRestart(Instant until) {
+    lan.announceRestart(until);
+  }
+
+  /// Broadcasts this agent's tags again. The member that it has joined may have missed the last
+  /// tags of its former process, and then others keep those until their next exchange of states.
+  public void repeatTags() {
+    lan.repeatTags();
   }
 
   /// As [GossipPool#announceSelf], in the LAN pool.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -248,6 +249,20 @@ final class Pool implements AutoCloseable {
   /// Changes this server's tags for the agents of Consul.
   void announceTakeover(String mode, boolean visible) {
     changeTags(await(), old -> MemberTags.withTakeover(old, mode, visible));
+  }
+
+  void announceRestart(Instant until) {
+    changeTags(
+        await(),
+        old -> {
+          Map<String, String> changed = new TreeMap<>(old);
+          changed.put(Member.RESTART_TAG, Long.toString(until.getEpochSecond()));
+          return changed;
+        });
+  }
+
+  synchronized void repeatTags() {
+    running().ifPresent(pool -> pool.setTags(tags));
   }
 
   /// Sets the id of this agent's cluster in its tags, once the pool has started.

@@ -145,6 +145,34 @@ public final class LocalState implements CheckListener {
     withResult.add(checkId);
   }
 
+  synchronized boolean hasResult(String checkId) {
+    return withResult.contains(checkId);
+  }
+
+  /// Gives a check the status that it had before a restart, which does not count as a result. Its
+  /// output may be newer than the catalog's, and is written with the usual delay.
+  ///
+  /// @param overrides whether it also replaces a result
+  /// @return false if the check was removed or registered again, or has had a result by now
+  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  boolean resume(CheckDefinition definition, CheckStatus status, String output, boolean overrides) {
+    String id = definition.id();
+    synchronized (this) {
+      LocalCheck old = checks.get(id);
+      if (old == null || old.definition() != definition || (hasResult(id) && !overrides)) {
+        return false;
+      }
+      LocalCheck check = old.with(status.text(), output);
+      checks.put(id, check);
+      updateCriticalSince(check);
+      if (status != CheckStatus.CRITICAL) {
+        boolean _ = deferrals.defer(id, () -> outputDue(id));
+      }
+    }
+    changes.checksOf(definition.serviceId());
+    return true;
+  }
+
   private Set<String> idsOf(String serviceId) {
     return checksOf.getOrDefault(serviceId, Set.of());
   }

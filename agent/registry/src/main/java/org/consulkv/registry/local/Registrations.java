@@ -3,6 +3,8 @@ package org.consulkv.registry.local;
 import static org.consulkv.server.engine.error.ApiException.refused;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckRunners;
@@ -26,6 +29,7 @@ import org.consulkv.config.definition.Sidecar.SidecarPorts;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.consulkv.registry.local.SavedJson.Heartbeat;
@@ -546,6 +550,30 @@ public final class Registrations {
     }
     run(check);
     return true;
+  }
+
+  /// Lets a check continue with its status from before a restart; see [LocalState#resume].
+  ///
+  /// @param within the time by which it is probed
+  synchronized void resume(
+      CheckDefinition check,
+      CheckStatus status,
+      String output,
+      boolean overrides,
+      Duration within) {
+    if (state.resume(check, status, output, overrides) && !GraceOutput.matches(output)) {
+      runners.start(check, within, status);
+      runners.resumeOutput(check.id(), output);
+    }
+  }
+
+  /// The checks whose saved heartbeat was still valid at this time. Reads files.
+  Set<FoldedName> withHeartbeatUntil(Instant time) {
+    return (files == null ? List.<Heartbeat>of() : files.heartbeats())
+        .stream()
+            .filter(heartbeat -> heartbeat.expires() >= time.getEpochSecond())
+            .map(heartbeat -> FoldedName.of(heartbeat.checkId()))
+            .collect(Collectors.toSet());
   }
 
   /// Returns an action that restores the services and checks that are registered now, also in a

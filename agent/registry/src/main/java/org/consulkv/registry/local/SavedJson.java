@@ -10,6 +10,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.consulkv.checks.CheckSettings.Origin;
@@ -33,6 +34,15 @@ final class SavedJson {
   ///
   /// @param expires when it becomes invalid, in seconds since 1970
   record Heartbeat(String checkId, CheckStatus status, String output, long expires) {}
+
+  /// The content of the file of [CheckResumption].
+  ///
+  /// @param listedIndex the ModifyIndex of the node's passing `serfHealth`; 0 if it proves nothing
+  /// @param isGraceful whether the process has stopped for a graceful restart
+  /// @param results those of all checks at that time, each in the form of a heartbeat
+  record RestartState(long listedIndex, boolean isGraceful, List<Heartbeat> results) {
+    static final RestartState NONE = new RestartState(0, false, List.of());
+  }
 
   private record ServiceFile(
       String token, Service service, boolean isSidecar, long registrant, long rank) {}
@@ -67,6 +77,12 @@ final class SavedJson {
           .field("Output")
           .field("Status", TEXT.as(CheckStatus::text, SavedJson::status))
           .field("Expires");
+
+  private static final JsonMapping<RestartState> RESTART_STATE =
+      JsonMapping.of(RestartState.class)
+          .field("ListedIndex")
+          .field("Graceful", "isGraceful")
+          .field("Results", HEARTBEAT.list());
 
   private static final String CHECKSUM_FIELD = ",\"FileCRC32C\":\"";
   private static final int TRAILER_BYTES = trailer(new byte[0], 0).length();
@@ -157,5 +173,13 @@ final class SavedJson {
 
   static Heartbeat heartbeat(byte[] file) throws SyntaxException {
     return read(HEARTBEAT, file);
+  }
+
+  static byte[] restartState(RestartState state) {
+    return RESTART_STATE.bytes(state);
+  }
+
+  static RestartState restartState(byte[] file) throws SyntaxException {
+    return read(RESTART_STATE, file);
   }
 }

@@ -91,6 +91,15 @@ public record NodeCatalog(
               .with(UNAUDITED, IDEMPOTENT)
               .shortResult());
 
+  /// @param claims checks that a caller may act for the node with a name
+  public static RemoteOperation<?, ?> restartOperation(RemoteOperation.Guard<String> claims) {
+    return RemoteOperation.action(CatalogCalls.RESTART)
+        .guardedBy((report, peer, audit) -> claims.check(report.node(), peer, audit))
+        .auditedAs(_ -> "report")
+        .with(IDEMPOTENT, RemoteOperation.Trait.COSTLY)
+        .shortResult();
+  }
+
   /// A token for any service can add entries to any node, and the answer is encoded in memory.
   private static CatalogView bounded(SyncReads.View read, CatalogView whole) {
     CatalogView part = whole.within(HeapShare.OUTPUT.bytes());

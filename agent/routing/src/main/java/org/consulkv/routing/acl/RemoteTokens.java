@@ -56,6 +56,13 @@ public final class RemoteTokens implements TokenSource {
   /// After no server answered, requests apply the down policy at once for this long.
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
+  /// For so long after the start, the agent may only not have found its servers yet. A [#PAUSE]
+  /// would then refuse the heartbeats and renewals of all programs that have waited for the
+  /// restart.
+  private static final Duration JOIN_TIME = Duration.ofSeconds(3);
+
+  private static final Duration JOIN_POLL = Duration.ofMillis(100);
+
   private static final int MOST_TOKENS = 10_000;
 
   /// The memory of an entry without its rules.
@@ -110,8 +117,9 @@ public final class RemoteTokens implements TokenSource {
   }
 
   public RemoteTokens(Cluster cluster, AclConfig config) {
+    long joinedNanos = cluster.router().nanos() + JOIN_TIME.toNanos();
     this(
-        secret -> ask(cluster, secret),
+        secret -> askUntil(joinedNanos, cluster, secret),
         cluster.router()::nanos,
         config.downPolicy(),
         config.tokenTtl());
@@ -153,6 +161,20 @@ public final class RemoteTokens implements TokenSource {
   private static CompletableFuture<Reply<Resolution>> ask(Cluster cluster, String secret) {
     return cluster.call(
         new ResolveToken(), CallOptions.of(secret, QueryOptions.STALE).withoutHolding());
+  }
+
+  /// Repeats a call that no server answers.
+  private static CompletableFuture<Reply<Resolution>> askUntil(
+      long endNanos, Cluster cluster, String secret) {
+    return ask(cluster, secret)
+        .exceptionallyCompose(failure -> {
+          if (endNanos - cluster.router().nanos() <= 0 || answerOf(failure).isPresent()) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          var paused = new CompletableFuture<Void>();
+          cluster.router().timers().after(JOIN_POLL, () -> paused.complete(null));
+          return paused.thenCompose(_ -> askUntil(endNanos, cluster, secret));
+        });
   }
 
   private final class RecentAnswers implements ServerTokens.OtherServers {
@@ -323,6 +345,10 @@ public final class RemoteTokens implements TokenSource {
       var token = ResolvedToken.of(reply.value().permissions().compile(), reply.value().accessor());
       return Optional.of(new Answer(Optional.of(token), reply.provenance().expiresInMillis()));
     }
+    return answerOf(failure);
+  }
+
+  private static Optional<Answer> answerOf(Throwable failure) {
     if (PermissionDeniedException.isDenial(AsyncErrors.cause(failure))) {
       return Optional.of(new Answer(Optional.empty()));
     }

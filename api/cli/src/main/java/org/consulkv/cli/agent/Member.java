@@ -18,14 +18,18 @@ record Member(String name, String address, String status, JsonObject tags) {
 
   static final List<String> STATUSES = List.of("none", "alive", "leaving", "left", "failed");
 
+  /// Replaces the status of a member that has the tag of a graceful restart.
+  static final String RESTARTING = "restarting";
+
   static Member of(JsonObject json) {
     String host = json.text("Addr");
     String bare = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
     int status = (int) json.number("Status");
+    String name = status >= 0 && status < STATUSES.size() ? STATUSES.get(status) : "unknown";
     return new Member(
         json.text("Name"),
         bare + ":" + json.text("Port"),
-        status >= 0 && status < STATUSES.size() ? STATUSES.get(status) : "unknown",
+        json.object("Tags").text("restart_until").isEmpty() ? name : RESTARTING,
         json.object("Tags"));
   }
 

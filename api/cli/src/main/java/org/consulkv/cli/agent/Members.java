@@ -3,6 +3,7 @@ package org.consulkv.cli.agent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
@@ -81,8 +82,9 @@ public final class Members extends ClientCommand {
       terminal.print(Color.statusColumn(table, "Status", terminal));
     }
     if (members.isEmpty()) {
-      if (Member.STATUSES.stream().noneMatch(wanted.asPredicate())) {
-        terminal.hint("-status matches no status. Use alive, leaving, left or failed.");
+      if (Stream.concat(Member.STATUSES.stream(), Stream.of(Member.RESTARTING))
+          .noneMatch(wanted.asPredicate())) {
+        terminal.hint("-status matches no status. Use alive, leaving, left, failed or restarting.");
       }
       return ExitCode.NO_MATCH;
     }

@@ -10,7 +10,7 @@ public enum Color {
   YELLOW(33);
 
   private static final String STATUS =
-      "((?i:passing|alive|leader|warning|leaving|left|critical|failed))\\b";
+      "((?i:passing|alive|leader|warning|leaving|restarting|left|critical|failed))\\b";
   private final int code;
 
   Color(int code) {

@@ -37,7 +37,8 @@ public final class AgentJson {
           .computed("Version", JsonTypes.TEXT, it -> it.tags().getOrDefault("build", ""))
           .computed("Release", JsonTypes.TEXT, it -> it.release().number())
           .computed("Commit", JsonTypes.TEXT, it -> it.release().commit())
-          .field("OfConsul");
+          .field("OfConsul")
+          .computed("Restarting", JsonTypes.FLAG, Member::isRestarting);
 
   public static final JsonMapping<AgentSelf> SELF =
       JsonMapping.of(AgentSelf.class)

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.environment.AgentException;
 import org.consulkv.http.listener.Response;
@@ -40,8 +41,8 @@ import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.telemetry.metrics.PrometheusProcess;
 
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
-/// `host`, `version`, `ready`, `reload`, `leave` and `token`; and the members for the web
-/// interface.
+/// `host`, `version`, `ready`, `reload`, `leave`, `restart` and `token`; and the members for the
+/// web interface.
 ///
 /// @param mayBlock runs blocking work
 public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) {
@@ -93,6 +94,12 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
         .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.AGENT_WRITE, this::leave)
         .describe("leaveCluster", "Leave the cluster and stop the agent");
+    routes
+        .at("/v1/agent/restart")
+        .with(Route.Trait.LONG_RUNNING)
+        .on("PUT", Guard.AGENT_WRITE, this::restart)
+        .describe("restartAgent", "Stop the agent for a graceful restart")
+        .documentsHeader("X-Consul-Warning");
     routes
         .at("/v1/agent/token/{kind}")
         .on("PUT", Guard.AGENT_WRITE, this::setToken)
@@ -234,6 +241,17 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
   /// Responds after the node has left the cluster; then the agent stops.
   private void leave(ApiRequest request) {
     request.follow(agent.leave(), left -> request.ok());
+  }
+
+  /// Responds after the restart was announced; then the agent stops.
+  private void restart(ApiRequest request) {
+    request.follow(
+        agent.restart(),
+        refusal -> {
+          refusal.ifPresent(
+              why -> request.warn("the restart was not announced: " + Quoting.printable(why)));
+          request.ok();
+        });
   }
 
   /// Changes one of the agent's own tokens at run time.

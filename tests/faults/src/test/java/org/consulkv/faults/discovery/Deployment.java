@@ -226,6 +226,11 @@ final class Deployment implements AutoCloseable {
     agent.terminate();
   }
 
+  void stopForRestart(Node agent) {
+    down.add(agent);
+    agent.stopForRestart();
+  }
+
   void pause(Node agent) {
     down.add(agent);
     agent.pause();

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -318,6 +319,28 @@ public final class DiscoveryChecker implements AutoCloseable {
         "started %s as %s".formatted(Deployment.name(agent), settings.distribution().executable()));
     change();
     judge();
+  }
+
+  /// Restarts a client agent gracefully, and checks that no watcher loses an instance meanwhile.
+  ///
+  /// @param meanwhile runs while the agent is down
+  void restartGracefully(Node agent, Runnable meanwhile) {
+    observers.forEach(Observer::takeOmittedPorts);
+    deployment.stopForRestart(agent);
+    journal.addFault("stopped %s for a restart".formatted(Deployment.name(agent)));
+    checkReadiness();
+    meanwhile.run();
+    deployment.start(List.of(agent));
+    judge();
+    for (Observer observer : observers) {
+      Set<Integer> omitted = observer.takeOmittedPorts();
+      instances.stream()
+          .filter(it -> omitted.contains(it.port()) && !it.needsForwardingBy(agent))
+          .forEach(it -> violations.add(observer + " has omitted " + it));
+    }
+    if (!violations.isEmpty()) {
+      throw new AssertionError(report(List.of()));
+    }
   }
 
   /// Finds out which agents reach the leader, and leaves only those in the balancer.

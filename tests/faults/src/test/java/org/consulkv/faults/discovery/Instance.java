@@ -209,6 +209,14 @@ final class Instance implements AutoCloseable {
     return Reporter.CONNECTED;
   }
 
+  /// Whether the leader measures its TTL, and its heartbeats can reach the leader only through this
+  /// agent. A restart of the agent does not extend that TTL.
+  boolean needsForwardingBy(Node some) {
+    return (wrapped != null && agent == null)
+        ? some.equals(wrapped.agent())
+        : registration == Registration.HEARTBEAT_KEY && some.equals(agent);
+  }
+
   private Evidence evidence() {
     return registration.evidence();
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -58,7 +59,10 @@ final class Observer {
   private volatile Sighting latest = Sighting.failed("no answer yet");
   private volatile String lastError = "none";
 
-  /// The highest index of the watch since the agent's last start.
+  /// The highest index of the watch since the agent's last start. The ports that a watcher has had
+  /// and lost again, since [#takeOmittedPorts].
+  private final Set<Integer> omitted = ConcurrentHashMap.newKeySet();
+
   private long index;
 
   private int agentStarts;
@@ -307,12 +311,23 @@ final class Observer {
     if (next < index && starts == agentStarts) {
       context.violations().accept("%s went back from %s to %s".formatted(this, latest, sighting));
     }
+    latest.ports().stream()
+        .flatMap(List::stream)
+        .filter(port -> !sighting.ports().orElseThrow().contains(port))
+        .forEach(omitted::add);
     agentStarts = starts;
     index = next;
     latest = sighting;
   }
 
-  /// Reads one stream to its end, and returns the reason.
+  /// Reads one stream to its end, and returns the reason. Returns the ports that have left the
+  /// results of this watcher since the last call, however briefly.
+  Set<Integer> takeOmittedPorts() {
+    Set<Integer> taken = Set.copyOf(omitted);
+    omitted.removeAll(taken);
+    return taken;
+  }
+
   private Optional<String> stream() {
     boolean serviceChanges = lookup == Lookup.CHANGE_STREAM && subject != Subject.KEYS;
     String path =

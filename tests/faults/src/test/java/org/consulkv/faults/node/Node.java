@@ -213,6 +213,14 @@ public final class Node implements Endpoint, AutoCloseable {
     return exitStatus(ending);
   }
 
+  /// Stops the process with the signal that the systemd unit sends for a restart.
+  ///
+  /// @return its exit status
+  public int stopForRestart() {
+    signal("16");
+    return awaitExit();
+  }
+
   /// Waits until the process ends without a signal.
   ///
   /// @return its exit status

@@ -111,6 +111,14 @@ public final class AgentProcess {
         .ifPresentOrElse(it -> process.spawn(() -> AsyncErrors.report(it.leave())), process::kill);
   }
 
+  /// Stops as for a graceful restart. An agent that is starting exits at once.
+  void stopForRestart() {
+    isLeaving = true;
+    agent()
+        .ifPresentOrElse(
+            it -> process.spawn(() -> AsyncErrors.report(it.restart())), process::kill);
+  }
+
   private void run(LoadedConfig config) {
     AgentIdentity identity = AgentIdentity.acquire(config.config(), process.random());
     process.onExit(identity::close);
@@ -139,7 +147,10 @@ public final class AgentProcess {
         started.ended(),
         (status, _) -> {
           process.world().check(isLeaving, "%s exits with status %d", process.name(), status);
-          process.execute(process::kill);
+          process.spawn(() -> {
+            started.saveStatuses();
+            process.execute(process::kill);
+          });
         });
     listen(started);
     started.awaitStart();

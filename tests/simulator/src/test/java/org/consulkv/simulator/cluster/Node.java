@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
@@ -30,6 +31,7 @@ public final class Node {
   private @Nullable AgentProcess current;
   private int starts;
   private long refusalsBeforeRestart;
+  private OptionalLong restartNanos = OptionalLong.empty();
 
   Node(SimulatedCluster cluster, String name, boolean isServer) {
     this.cluster = cluster;
@@ -109,6 +111,18 @@ public final class Node {
       refusalsBeforeRestart = refusals();
       current = new AgentProcess(cluster, host.start(name()), config);
     }
+  }
+
+  /// Asks the agent to stop for a graceful restart, and returns at once.
+  public void stopForRestart() {
+    cluster.world().trace().add(name(), "stops for a restart");
+    restartNanos = OptionalLong.of(cluster.world().nowNanos());
+    process().ifPresent(AgentProcess::stopForRestart);
+  }
+
+  /// The time of the last [#stopForRestart].
+  public OptionalLong restartNanos() {
+    return restartNanos;
   }
 
   private List<String> configuration() {

@@ -109,6 +109,7 @@ public record OperationExample(
           case "key-checks.move" -> action(ownNode, "", 1, "former", 2, node);
           case "maintenance.redeem" -> action(ownNode, "", 1, node, 2, "ticket", 4, "error");
           case "members.is-agent" -> action("operator = \"write\"", "", 1, node);
+          case "members.restart" -> action(ownNode, "", 1, node, 2, 1);
           case "node.fence" -> action(ownNode, "", 1, node);
           case "overload.report" -> action("operator = \"write\"", "", 1, node, 4, "summary");
           case "query.execute" -> read(READ, ADDRESS, 1, "q", 2, Message.of());

@@ -17,6 +17,9 @@ const STATUS_NAMES = { [FAILED]: "failed", [LEAVING]: "leaving", [ALIVE]: "alive
 const SHOWN_RELEASES = 4;
 
 /** @param {Agent} row */
+const hasFailed = (row) => row.Status === FAILED && !row.Restarting;
+
+/** @param {Agent} row */
 const roleOf = (row) => (row.Server ? "server" : "client");
 
 /** @param {Agent} row */
@@ -50,7 +53,7 @@ export default class AgentsPage extends View {
       { title: "Release", cell: release, sortBy: releaseText },
     ];
     // The endpoint that removes agents is not forwarded to other datacenters.
-    const isRemovable = route.datacenter === agent.datacenter && rows.some((row) => row.Status === FAILED);
+    const isRemovable = route.datacenter === agent.datacenter && rows.some(hasFailed);
     if (isRemovable && this.mayWrite("operator")) {
       columns.push({ title: "Actions", style: "narrow", cell: (row) => removeButton(row, refresh) });
     }
@@ -64,7 +67,8 @@ export default class AgentsPage extends View {
 customElements.define("agents-page", AgentsPage);
 
 /** @param {Agent} row */
-function status({ Status }) {
+function status({ Status, Restarting }) {
+  if (Restarting) return badge("warning", "restarting");
   if (Status === LEFT) return html`<span class="tag">left</span>`;
   return badge(Status === ALIVE ? "passing" : Status === LEAVING ? "warning" : "critical", STATUS_NAMES[Status]);
 }
@@ -83,7 +87,7 @@ function figures(all) {
    * @param {Agent[]} agents
    */
   const alive = (label, agents) => {
-    const failed = agents.filter((row) => row.Status === FAILED).length;
+    const failed = agents.filter(hasFailed).length;
     const value = `${number(agents.filter((row) => row.Status === ALIVE).length)} of ${number(agents.length)}`;
     return figure(label, value, failed > 0 ? badge("critical", `${number(failed)} failed`) : "none failed");
   };
@@ -114,8 +118,9 @@ function figures(all) {
  * @param {Agent} row
  * @param {() => void} refresh
  */
-function removeButton({ Name, Status, Server }, refresh) {
-  if (Status !== FAILED) return nothing;
+function removeButton(row, refresh) {
+  if (!hasFailed(row)) return nothing;
+  const { Name, Server } = row;
   const open = () =>
     openDialog({
       title: `Remove ${Name}`,

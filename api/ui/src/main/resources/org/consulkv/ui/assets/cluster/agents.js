@@ -6,6 +6,7 @@ import { html } from "lit";
  * @property {string} Name
  * @property {string} Address
  * @property {number} Status 1 alive, 2 leaving, 3 left, 4 failed
+ * @property {boolean} [Restarting] in a graceful restart, whatever its status is
  * @property {boolean} Server
  * @property {string} Version the version for clients, followed by a colon
  * @property {string} Release

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 ///   has registered another address since the pool last reported a new one, the agent's address is
 ///   kept, because the pool may be behind.
 /// - A member that failed keeps its node, with critical health. It never gets a new one.
+/// - A member that is [restarting][AgentRestarts] keeps its entries as they are, unless it has
+///   left.
 /// - A member that left or was removed has no node; see [DepartedNodes].
 /// - A member that expired counts as failed while [Removals] holds back its removal.
 /// - An id belongs to one member. If two members that seem alive have the same id, one of them is
@@ -47,6 +49,7 @@ final class MembershipPolicy {
   private final String self;
   private final String datacenter;
   private final Removals removals;
+  private final AgentRestarts restarts;
   private final Supplier<Duration> reconnectTimeout;
 
   private final DepartedNodes departedNodes = new DepartedNodes(GRACE);
@@ -56,7 +59,12 @@ final class MembershipPolicy {
 
   /// @param self name of this server's node
   MembershipPolicy(
-      String self, String datacenter, Removals removals, Supplier<Duration> reconnectTimeout) {
+      String self,
+      String datacenter,
+      Removals removals,
+      AgentRestarts restarts,
+      Supplier<Duration> reconnectTimeout) {
+    this.restarts = restarts;
     this.removals = removals;
     this.reconnectTimeout = reconnectTimeout;
     this.self = self;
@@ -82,6 +90,9 @@ final class MembershipPolicy {
     List<CatalogCommand> changes = new ArrayList<>();
     Set<String> departed = new HashSet<>();
     byName.forEach((name, member) -> {
+      if (hasFailed(member) && restarts.isRestarting(name)) {
+        return;
+      }
       if (member.status() == Status.FAILED || isHeldBack(view, member)) {
         MemberRegistration.row(view, name)
             .ifPresent(node -> changes.addAll(MemberRegistration.unreachable(view, node)));
@@ -117,7 +128,7 @@ final class MembershipPolicy {
     for (ClusterMember member : members) {
       if (member.isAlive() && member.server().isEmpty()) {
         alive++;
-      } else if ((member.status() == Status.FAILED || member.status() == Status.EXPIRED)
+      } else if (hasFailed(member)
           && MemberRegistration.row(view, member.name()).isPresent()
           && MemberRegistration.serverId(view, member.name()).isEmpty()) {
         failed++;
@@ -138,6 +149,10 @@ final class MembershipPolicy {
                 removals.grace().remaining(node.createIndex()).isPositive()
                     || removals.brake().holdBack(RemovalBrake.Kind.NODES, RemovalBrake.ALL))
             .isPresent();
+  }
+
+  private static boolean hasFailed(ClusterMember member) {
+    return member.status() == Status.FAILED || member.status() == Status.EXPIRED;
   }
 
   private static boolean isGone(ClusterMember member) {

@@ -66,6 +66,7 @@ public final class Reconciler {
   public Reconciler(
       AbsentMembers pool,
       Removals removals,
+      AgentRestarts restarts,
       CommandProposer writes,
       Supplier<Snapshot> snapshots,
       Clock clock,
@@ -79,10 +80,11 @@ public final class Reconciler {
     this.snapshots = snapshots;
     this.clock = clock;
     this.timers = timers;
-    policy = new MembershipPolicy(self, datacenter, removals, pool::reconnectTimeout);
+    policy = new MembershipPolicy(self, datacenter, removals, restarts, pool::reconnectTimeout);
 
     task = new PeriodicTask("reconciler", timers, Backoff.EVERY_SECOND, this::reconcile);
     pool.onChange(task::wake);
+    restarts.onEnd(task::wake);
   }
 
   /// Starts when this server becomes the leader.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.server.discovery.membership.AgentRestarts;
 import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.cluster.SimulatedCluster;
@@ -56,7 +57,7 @@ final class Connectivity {
         node.server().filter(it -> it.replica().contact().isLeaderless()).isPresent();
     if (gossip == ALIVE && !isLeaderless && succeeded && !hasPassed(PROMPT, sentNanos)) {
       reporter = Reporter.CONNECTED;
-    } else if (gossip == FAILED && node.process().isEmpty()) {
+    } else if (gossip == FAILED && node.process().isEmpty() && !mayBeRestarting(node)) {
       reporter = Reporter.FAILED;
     }
     var condition = new Condition(reporter, node.process().orElse(null), term());
@@ -65,6 +66,12 @@ final class Connectivity {
     long firstNanos =
         last != null && last.condition().equals(condition) ? last.firstNanos() : nowNanos;
     periods.put(node.name(), new Period(condition, firstNanos, nowNanos));
+  }
+
+  /// The announcement may reach the leader some seconds after the request.
+  private boolean mayBeRestarting(Node node) {
+    return node.restartNanos().stream()
+        .anyMatch(since -> !hasPassed(AgentRestarts.LIMIT.plus(FAILURE_BOUND), since));
   }
 
   /// The term of the leader; 0 without one.

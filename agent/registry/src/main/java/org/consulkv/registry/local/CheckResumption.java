@@ -1,0 +1,261 @@
+package org.consulkv.registry.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.time.Durations;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.hcl.SyntaxException;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.registry.local.SavedJson.Heartbeat;
+import org.consulkv.registry.local.SavedJson.RestartState;
+import org.consulkv.server.discovery.catalog.CatalogView;
+import org.consulkv.server.discovery.membership.AgentRestarts;
+import org.consulkv.state.catalog.Check;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries the statuses of checks over a restart of the agent, so that it unlists no living
+/// instance (ADR 0910). A check otherwise starts as critical.
+///
+/// - **After a graceful restart,** a check resumes with the result that the former process saved as
+///   it stopped, if that is at most [AgentRestarts#LIMIT] old.
+/// - **After a crash or a stop,** it resumes with its status in the catalog, but only if the node
+///   was listed all the time. That is so if `serfHealth` is passing, with the ModifyIndex that the
+///   former process saw last. A node that was declared failed may have rebooted, and its old
+///   statuses say nothing.
+///
+/// A check that resumes is probed at once, or gets one more TTL.
+///
+/// **A status is carried over only once,** or an agent that keeps restarting would list a dead
+/// instance for ever. A saved result keeps its expiry until the check has a new one. The file is
+/// deleted at the start, and gets the index again only when all resumed checks have a new result.
+///
+/// Threading: thread-safe; guarded by its own lock. Files and [Registrations] are used only by
+/// callers that may block, and on the executor.
+public final class CheckResumption implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+  private static final String FILE = "restart-state";
+
+  /// Between the first probes, so that an agent with many checks does not run all together.
+  private static final Duration PROBE_SPACING = Duration.ofMillis(5);
+
+  private static final Duration AWAITING_PERIOD = Duration.ofMillis(250);
+
+  private final LocalState state;
+  private final Registrations registrations;
+  private final @Nullable Path file;
+  private final Clock clock;
+  private final Executor blockingExecutor;
+  private final PeriodicTask saving;
+  private final RestartState former;
+
+  /// The checks that this process has started with, until the first view of the catalog. Aliases
+  /// come last, so that they see their targets resumed.
+  private List<CheckDefinition> restored;
+
+  private final List<CheckDefinition> resumed = new ArrayList<>();
+
+  /// The ModifyIndex of `serfHealth` as last seen; 0 unless it is passing.
+  private volatile long listedIndex;
+
+  /// Reads and deletes the state of the former process, and resumes with its saved results. Call it
+  /// after [Registrations#restore], and before anti-entropy starts. Blocks.
+  ///
+  /// @param directory the data directory; empty to carry nothing over
+  public CheckResumption(
+      LocalState state,
+      Registrations registrations,
+      Optional<Path> directory,
+      Clock clock,
+      Timers timers,
+      Executor blockingExecutor) {
+    this.state = state;
+    this.registrations = registrations;
+    this.clock = clock;
+    this.blockingExecutor = blockingExecutor;
+    file = directory.map(path -> path.resolve(FILE)).orElse(null);
+    former = file == null ? RestartState.NONE : take(file);
+    restored =
+        state.checks().stream()
+            .map(LocalCheck::definition)
+            .filter(Objects::nonNull)
+            .sorted(Comparator.comparing(CheckDefinition::isAlias))
+            .toList();
+    Map<FoldedName, Heartbeat> results = savedResults();
+    for (CheckDefinition check : restored) {
+      Heartbeat result = results.get(FoldedName.of(check.id()));
+      if (result != null) {
+        // The file of the last heartbeat may lack those of the last moment.
+        resume(check, result.status(), result.output(), /* overrides= */ check.ttl().isPositive());
+      }
+    }
+    saving =
+        new PeriodicTask("check_resumption", timers, Backoff.DEFAULT, _ -> saveIndex())
+            .on(blockingExecutor);
+    saving.startAfter(PeriodicTask.UNTIL_WOKEN);
+  }
+
+  private static RestartState take(Path file) {
+    try {
+      byte[] content = Files.readAllBytes(file);
+      DurableFiles.delete(file);
+      return SavedJson.restartState(SavedJson.verified(content));
+    } catch (NoSuchFileException _) {
+      return RestartState.NONE;
+    } catch (IOException | SyntaxException | IllegalArgumentException e) {
+      LOG.atWarn()
+          .addKeyValue("file", file)
+          .addKeyValue("error", e.getMessage())
+          .log("ignoring the saved statuses of checks");
+      return RestartState.NONE;
+    }
+  }
+
+  /// Those that have not expired. One that would be valid for too long has an unknown age.
+  private Map<FoldedName, Heartbeat> savedResults() {
+    Map<FoldedName, Heartbeat> results = new HashMap<>();
+    for (Heartbeat result : former.results()) {
+      long leftSeconds = result.expires() - clock.now().getEpochSecond();
+      if (leftSeconds > 0 && leftSeconds <= AgentRestarts.LIMIT.toSeconds() + 1) {
+        results.put(FoldedName.of(result.checkId()), result);
+      }
+    }
+    return results;
+  }
+
+  /// An alias may have mirrored the initial status of its target by now, and is evaluated again.
+  private void resume(CheckDefinition check, CheckStatus status, String output, boolean overrides) {
+    resumed.add(check);
+    registrations.resume(
+        check,
+        status,
+        output,
+        overrides || check.isAlias(),
+        Durations.multiply(PROBE_SPACING, resumed.size()));
+  }
+
+  /// Whether the former process has stopped for a graceful restart.
+  public boolean followsGracefulRestart() {
+    return former.isGraceful();
+  }
+
+  /// Takes each view of the catalog before anti-entropy compares it, and returns it unchanged.
+  public CompletableFuture<CatalogView> observe(CatalogView view) {
+    long index =
+        view.checks().stream()
+            .filter(it -> FoldedName.same(it.id(), Check.SERF_HEALTH))
+            .filter(it -> it.status().equals(Check.PASSING))
+            .mapToLong(Check::modifyIndex)
+            .findFirst()
+            .orElse(0);
+    // An empty view may be that of a token which is not set yet.
+    if (index == listedIndex && (index != 0 || view.node().isEmpty())) {
+      return CompletableFuture.completedFuture(view);
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          resumeFrom(view, index);
+          listedIndex = index;
+          saving.wake();
+          return view;
+        },
+        blockingExecutor);
+  }
+
+  private synchronized void resumeFrom(CatalogView view, long index) {
+    List<CheckDefinition> candidates = restored;
+    restored = List.of();
+    if (index == 0 || index != former.listedIndex() || candidates.isEmpty()) {
+      return;
+    }
+    Map<FoldedName, Check> inCatalog = new HashMap<>();
+    view.checks().forEach(check -> inCatalog.put(FoldedName.of(check.id()), check));
+    resumed.forEach(check -> inCatalog.remove(FoldedName.of(check.id())));
+    Set<FoldedName> recent =
+        registrations.withHeartbeatUntil(clock.now().minus(AgentRestarts.LIMIT));
+    for (CheckDefinition check : candidates) {
+      FoldedName id = FoldedName.of(check.id());
+      Check listed = inCatalog.get(id);
+      if (listed != null
+          && FoldedName.same(listed.serviceId(), check.serviceId())
+          && (!check.ttl().isPositive() || recent.contains(id))) {
+        CheckStatus.of(listed.status()).ifPresent(it -> resume(check, it, listed.output(), false));
+      }
+    }
+  }
+
+  private synchronized boolean awaitsResults() {
+    resumed.removeIf(check -> state.check(check.id()).isEmpty() || state.hasResult(check.id()));
+    return !resumed.isEmpty();
+  }
+
+  private synchronized CompletableFuture<Duration> saveIndex() {
+    if (awaitsResults()) {
+      return CompletableFuture.completedFuture(AWAITING_PERIOD);
+    }
+    if (saving.isStarted()) {
+      save(new RestartState(listedIndex, false, List.of()));
+    }
+    return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+  }
+
+  /// Saves the present results for the next process. Call it when no heartbeat can arrive any more.
+  /// Blocks.
+  public synchronized void saveForRestart() {
+    close();
+    long expires = clock.now().plus(AgentRestarts.LIMIT).getEpochSecond();
+    Map<FoldedName, Heartbeat> earlier = savedResults();
+    List<Heartbeat> results = new ArrayList<>();
+    for (LocalCheck local : state.checks()) {
+      Check check = local.check();
+      if (state.hasResult(check.id())) {
+        CheckStatus.of(check.status())
+            .ifPresent(it -> results.add(new Heartbeat(check.id(), it, check.output(), expires)));
+      } else {
+        Optional.ofNullable(earlier.get(FoldedName.of(check.id()))).ifPresent(results::add);
+      }
+    }
+    save(new RestartState(awaitsResults() ? 0 : listedIndex, true, results));
+  }
+
+  private void save(RestartState content) {
+    if (file == null) {
+      return;
+    }
+    try {
+      DurableFiles.writeSecret(
+          file, out -> out.write(SavedJson.withChecksum(SavedJson.restartState(content))));
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("file", file)
+          .addKeyValue("error", e.getMessage())
+          .log("failed to save the statuses of checks; they will start as critical");
+    }
+  }
+
+  /// Waits for a write that is in progress, so that none follows.
+  @Override
+  public synchronized void close() {
+    saving.close();
+  }
+}
