@@ -12,7 +12,8 @@ has_systemd() {
 # Sends the signal with which the installed unit restarts the agent, and waits up to a minute for its exit. Does nothing if that is
 # SIGTERM, as before release 2.2.
 stop_as_for_restart() {
-  [ "$(systemctl show --value --property=RestartKillSignal consul.service)" = 16 ] || return 0
+  # It reads the files, because systemd before 244 does not know this property.
+  [ "$(systemctl cat consul.service | sed -n 's/^RestartKillSignal=//p' | tail -n 1)" = SIGSTKFLT ] || return 0
   agent=$(systemctl show --value --property=MainPID consul.service)
   [ "$agent" -gt 0 ] && kill -16 "$agent" || return 0
   for _ in $(seq 600); do

@@ -162,7 +162,8 @@ public interface Agent extends AutoCloseable {
   /// @throws AgentException if the configuration is invalid; nothing changes then
   void reload();
 
-  /// Leaves the cluster. Completes when the node has left; [#ended] completes afterwards.
+  /// Leaves the cluster. Completes when the node has left; [#ended] completes afterwards. Of this
+  /// and [#restart], the later one fails with the kind `CONFLICT`.
   CompletableFuture<Void> leave();
 
   /// Prepares a graceful restart: the agent does not leave, and its next process resumes with the

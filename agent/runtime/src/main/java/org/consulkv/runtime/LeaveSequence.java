@@ -29,6 +29,10 @@ final class LeaveSequence {
     this.timers = timers;
   }
 
+  boolean isStarted() {
+    return started.get();
+  }
+
   /// Starts to leave, unless it was started. Completes when the agent may stop.
   CompletableFuture<Void> leave(AgentConfig config) {
     if (started.getAndSet(true)) {

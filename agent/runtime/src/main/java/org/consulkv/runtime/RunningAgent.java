@@ -57,6 +57,8 @@ import org.consulkv.runtime.self.AgentSelfBuilder;
 import org.consulkv.runtime.self.GracefulRestart;
 import org.consulkv.runtime.server.ServerHealthGauges;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.log.LogStream;
 import org.consulkv.telemetry.metrics.AgentMetrics;
@@ -295,6 +297,7 @@ public final class RunningAgent implements Agent {
   ///
   /// @throws AgentException if they cannot be used; the agent must be closed then
   public void awaitStart() {
+    local.resumption().agentServes();
     try {
       node.opened().join();
     } catch (CompletionException failed) {
@@ -543,8 +546,7 @@ public final class RunningAgent implements Agent {
   @Override
   public CompletableFuture<Void> leave() {
     if (restart.isStarted()) {
-      // A supervisor may send SIGTERM to an agent that is already stopping.
-      return restart().thenAccept(_ -> {});
+      return refuse("the agent is already stopping for a restart; use consul force-leave");
     }
     local.stopSyncing(); // the servers remove this node from the catalog
     CompletableFuture<Void> left = leaveSequence.leave(config());
@@ -554,9 +556,16 @@ public final class RunningAgent implements Agent {
 
   @Override
   public CompletableFuture<Optional<String>> restart() {
+    if (leaveSequence.isStarted()) {
+      return refuse("the agent is already leaving the cluster");
+    }
     CompletableFuture<Optional<String>> announced = restart.announce();
     var _ = announced.thenRun(() -> ended.complete(1));
     return announced;
+  }
+
+  private static <T> CompletableFuture<T> refuse(String reason) {
+    return CompletableFuture.failedFuture(new ApiException(ErrorKind.CONFLICT, reason));
   }
 
   /// Saves the statuses of the checks if the agent stops for a [#restart]. [#close] calls it.

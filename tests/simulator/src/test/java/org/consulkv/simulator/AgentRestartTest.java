@@ -18,6 +18,7 @@ import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.log.LogSettings;
+import org.consulkv.simulator.machine.Network;
 import org.consulkv.simulator.machine.SimulatedProcess;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.testkit.seed.Gen;
@@ -247,6 +248,32 @@ class AgentRestartTest {
 
           machine.awaitListed(1, ofSeconds(3));
           machine.awaitListed(0, TTL);
+        });
+  }
+
+  /// The target of a probe may depend on the agent, and the token of an alias does.
+  @SeededTest(runs = 2)
+  void runsNoResumedCheckBeforeItHasReachedAServer(Gen gen) {
+    run(
+        gen,
+        1,
+        true,
+        (operator, machines) -> {
+          Machine machine = machines.getFirst();
+          long index = get(operator, LOOKUP).index();
+          machine.stopForRestart();
+          Network network = operator.world().network();
+          operator
+              .cluster()
+              .servers()
+              .forEach(it -> it.process().orElseThrow().process().pause(ofSeconds(2)));
+          network.cut(machine.agent.host(), machine.programs.host());
+          machine.agent.start();
+          operator.sleep(ofSeconds(1));
+          network.reconnect();
+          operator.sleep(ABSENCE);
+
+          assertThat(get(operator, LOOKUP).index()).isEqualTo(index);
         });
   }
 

@@ -21,6 +21,7 @@ import org.consulkv.base.time.Durations;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -41,10 +42,11 @@ import org.slf4j.LoggerFactory;
 ///   it stopped, if that is at most [AgentRestarts#LIMIT] old.
 /// - **After a crash or a stop,** it resumes with its status in the catalog, but only if the node
 ///   was listed all the time. That is so if `serfHealth` is passing, with the ModifyIndex that the
-///   former process saw last. A node that was declared failed may have rebooted, and its old
-///   statuses say nothing.
+///   former process saw last. The machine must not have rebooted either, which nobody notices of a
+///   single server.
 ///
-/// A check that resumes is probed at once, or gets one more TTL.
+/// A TTL check that resumes gets one more TTL. Any other runs as soon as the agent serves and has
+/// reached the servers, because its target may depend on that, as through a name in DNS.
 ///
 /// **A status is carried over only once,** or an agent that keeps restarting would list a dead
 /// instance for ever. A saved result keeps its expiry until the check has a new one. The file is
@@ -59,6 +61,10 @@ public final class CheckResumption implements AutoCloseable {
   /// Between the first probes, so that an agent with many checks does not run all together.
   private static final Duration PROBE_SPACING = Duration.ofMillis(5);
 
+  /// The longest wait of resumed checks for the agent to reach its servers.
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
   private static final Duration AWAITING_PERIOD = Duration.ofMillis(250);
 
   private final LocalState state;
@@ -74,6 +80,14 @@ public final class CheckResumption implements AutoCloseable {
   private List<CheckDefinition> restored;
 
   private final List<CheckDefinition> resumed = new ArrayList<>();
+
+  /// Those that wait for [#runPaused].
+  private final List<CheckDefinition> paused = new ArrayList<>();
+
+  private final CompletableFuture<Void> serving = new CompletableFuture<>();
+  private final CompletableFuture<Void> connected = new CompletableFuture<>();
+  private final String bootId;
+  private boolean mayRun;
 
   /// The ModifyIndex of `serfHealth` as last seen; 0 unless it is passing.
   private volatile long listedIndex;
@@ -94,6 +108,7 @@ public final class CheckResumption implements AutoCloseable {
     this.clock = clock;
     this.blockingExecutor = blockingExecutor;
     file = directory.map(path -> path.resolve(FILE)).orElse(null);
+    bootId = file == null ? "" : bootId();
     former = file == null ? RestartState.NONE : take(file);
     restored =
         state.checks().stream()
@@ -113,6 +128,31 @@ public final class CheckResumption implements AutoCloseable {
         new PeriodicTask("check_resumption", timers, Backoff.DEFAULT, _ -> saveIndex())
             .on(blockingExecutor);
     saving.startAfter(PeriodicTask.UNTIL_WOKEN);
+    CompletableFuture<Void> ready = CompletableFuture.allOf(serving, connected);
+    timers.after(MAX_PAUSE, () -> ready.complete(null));
+    AsyncErrors.report(ready.thenRunAsync(this::runPaused, blockingExecutor));
+  }
+
+  /// Empty on other systems than Linux.
+  private static String bootId() {
+    try {
+      return Files.readString(BOOT_ID).strip();
+    } catch (IOException _) {
+      return "";
+    }
+  }
+
+  /// Call it when the agent's HTTP and DNS ports are open.
+  public void agentServes() {
+    serving.complete(null);
+  }
+
+  private synchronized void runPaused() {
+    mayRun = true;
+    for (int i = 0; i < paused.size() && saving.isStarted(); i++) {
+      registrations.runResumed(paused.get(i), Durations.multiply(PROBE_SPACING, i + 1));
+    }
+    paused.clear();
   }
 
   private static RestartState take(Path file) {
@@ -146,12 +186,9 @@ public final class CheckResumption implements AutoCloseable {
   /// An alias may have mirrored the initial status of its target by now, and is evaluated again.
   private void resume(CheckDefinition check, CheckStatus status, String output, boolean overrides) {
     resumed.add(check);
-    registrations.resume(
-        check,
-        status,
-        output,
-        overrides || check.isAlias(),
-        Durations.multiply(PROBE_SPACING, resumed.size()));
+    if (registrations.resume(check, status, output, overrides || check.isAlias())) {
+      paused.add(check);
+    }
   }
 
   /// Whether the former process has stopped for a graceful restart.
@@ -170,12 +207,14 @@ public final class CheckResumption implements AutoCloseable {
             .orElse(0);
     // An empty view may be that of a token which is not set yet.
     if (index == listedIndex && (index != 0 || view.node().isEmpty())) {
+      connected.complete(null);
       return CompletableFuture.completedFuture(view);
     }
     return CompletableFuture.supplyAsync(
         () -> {
           resumeFrom(view, index);
           listedIndex = index;
+          connected.complete(null);
           saving.wake();
           return view;
         },
@@ -185,7 +224,10 @@ public final class CheckResumption implements AutoCloseable {
   private synchronized void resumeFrom(CatalogView view, long index) {
     List<CheckDefinition> candidates = restored;
     restored = List.of();
-    if (index == 0 || index != former.listedIndex() || candidates.isEmpty()) {
+    if (index == 0
+        || index != former.listedIndex()
+        || !bootId.equals(former.bootId())
+        || candidates.isEmpty()) {
       return;
     }
     Map<FoldedName, Check> inCatalog = new HashMap<>();
@@ -202,6 +244,9 @@ public final class CheckResumption implements AutoCloseable {
         CheckStatus.of(listed.status()).ifPresent(it -> resume(check, it, listed.output(), false));
       }
     }
+    if (mayRun) {
+      runPaused();
+    }
   }
 
   private synchronized boolean awaitsResults() {
@@ -214,7 +259,7 @@ public final class CheckResumption implements AutoCloseable {
       return CompletableFuture.completedFuture(AWAITING_PERIOD);
     }
     if (saving.isStarted()) {
-      save(new RestartState(listedIndex, false, List.of()));
+      save(new RestartState(listedIndex, bootId, false, List.of()));
     }
     return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
   }
@@ -235,7 +280,7 @@ public final class CheckResumption implements AutoCloseable {
         Optional.ofNullable(earlier.get(FoldedName.of(check.id()))).ifPresent(results::add);
       }
     }
-    save(new RestartState(awaitsResults() ? 0 : listedIndex, true, results));
+    save(new RestartState(awaitsResults() ? 0 : listedIndex, bootId, true, results));
   }
 
   private void save(RestartState content) {

@@ -552,19 +552,36 @@ public final class Registrations {
     return true;
   }
 
-  /// Lets a check continue with its status from before a restart; see [LocalState#resume].
+  /// Gives a check its status from before a restart; see [LocalState#resume]. A TTL starts again.
+  /// Any other check stops until [#runResumed].
+  ///
+  /// @return whether it has stopped
+  synchronized boolean resume(
+      CheckDefinition check, CheckStatus status, String output, boolean overrides) {
+    if (!state.resume(check, status, output, overrides) || GraceOutput.matches(output)) {
+      return false;
+    }
+    if (check.ttl().isPositive()) {
+      runResumed(check, check.ttl());
+      return false;
+    }
+    runners.stop(check.id());
+    return true;
+  }
+
+  /// Runs a check from its present status, unless it was removed or registered again.
   ///
   /// @param within the time by which it is probed
-  synchronized void resume(
-      CheckDefinition check,
-      CheckStatus status,
-      String output,
-      boolean overrides,
-      Duration within) {
-    if (state.resume(check, status, output, overrides) && !GraceOutput.matches(output)) {
-      runners.start(check, within, status);
-      runners.resumeOutput(check.id(), output);
-    }
+  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  synchronized void runResumed(CheckDefinition check, Duration within) {
+    state
+        .check(check.id())
+        .filter(it -> it.definition() == check)
+        .map(LocalCheck::check)
+        .ifPresent(it -> {
+          runners.start(check, within, CheckStatus.of(it.status()).orElse(null));
+          runners.resumeOutput(check.id(), it.output());
+        });
   }
 
   /// The checks whose saved heartbeat was still valid at this time. Reads files.

@@ -38,10 +38,12 @@ final class SavedJson {
   /// The content of the file of [CheckResumption].
   ///
   /// @param listedIndex the ModifyIndex of the node's passing `serfHealth`; 0 if it proves nothing
+  /// @param bootId changes when the machine reboots; empty if it is unknown
   /// @param isGraceful whether the process has stopped for a graceful restart
   /// @param results those of all checks at that time, each in the form of a heartbeat
-  record RestartState(long listedIndex, boolean isGraceful, List<Heartbeat> results) {
-    static final RestartState NONE = new RestartState(0, false, List.of());
+  record RestartState(
+      long listedIndex, String bootId, boolean isGraceful, List<Heartbeat> results) {
+    static final RestartState NONE = new RestartState(0, "", false, List.of());
   }
 
   private record ServiceFile(
@@ -81,6 +83,7 @@ final class SavedJson {
   private static final JsonMapping<RestartState> RESTART_STATE =
       JsonMapping.of(RestartState.class)
           .field("ListedIndex")
+          .field("BootID", "bootId")
           .field("Graceful", "isGraceful")
           .field("Results", HEARTBEAT.list());
 
