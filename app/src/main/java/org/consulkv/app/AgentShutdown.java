@@ -71,7 +71,7 @@ final class AgentShutdown {
     boolean stops =
         signal == Signals.Kind.INTERRUPT
             || signal == Signals.Kind.TERMINATED
-            || signal == Signals.Kind.STACK_FAULT;
+            || signal == Signals.Kind.GRACEFUL_RESTART;
     if (stops) {
       deadline.start();
     }
@@ -94,7 +94,7 @@ final class AgentShutdown {
           end(running, leave.onTerminate());
         }
       }
-      case STACK_FAULT -> restart(running);
+      case GRACEFUL_RESTART -> restart(running);
       case USER_DEFINED_1 -> errors.print(running.metrics().dump().text());
       case ALARM, VIRTUAL_ALARM, PROFILING_ALARM, CPU_LIMIT, IO_POSSIBLE, POWER_FAILURE -> {}
     }

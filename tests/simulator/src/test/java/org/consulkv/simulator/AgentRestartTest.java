@@ -136,6 +136,13 @@ class AgentRestartTest {
         });
   }
 
+  private static long probedIndex(Caller operator) {
+    return get(operator, "/v1/health/checks/web?filter=ServiceID%3D%3Dprobed")
+        .json()
+        .at("/0/ModifyIndex")
+        .asLong();
+  }
+
   private static void run(Gen gen, BiConsumer<Caller, Machine> steps) {
     run(gen, 1, false, (operator, machines) -> steps.accept(operator, machines.getFirst()));
   }
@@ -248,6 +255,43 @@ class AgentRestartTest {
 
           machine.awaitListed(1, ofSeconds(3));
           machine.awaitListed(0, TTL);
+        });
+  }
+
+  @SeededTest(runs = 1)
+  void keepsAnInitialStatusAndSurvivesALaterCrash(Gen gen) {
+    run(
+        gen,
+        (operator, machine) -> {
+          machine.register("quiet", "\"TTL\":\"1h\",\"Status\":\"passing\"");
+          machine.awaitListed(4, ofSeconds(3));
+          long index = get(operator, LOOKUP).index();
+          machine.stopForRestart();
+          machine.agent.start();
+          operator.sleep(ABSENCE);
+          assertThat(get(operator, LOOKUP).index()).isEqualTo(index);
+
+          machine.crash();
+          machine.agent.start();
+          operator.sleep(ABSENCE);
+          assertThat(probedIndex(operator)).isLessThan(index);
+          assertThat(machine.listed()).as("a status is carried over only once").isEqualTo(3);
+        });
+  }
+
+  @SeededTest(runs = 2)
+  void getsAnotherMinuteForARestartRightAfterTheStart(Gen gen) {
+    run(
+        gen,
+        (operator, machine) -> {
+          for (int i = 0; i < 2; i++) {
+            machine.stopForRestart();
+            operator.sleep(ofSeconds(40));
+            machine.agent.start();
+            operator.sleep(ofMillis(700));
+          }
+
+          assertThat(machine.holdsLock()).isTrue();
         });
   }
 

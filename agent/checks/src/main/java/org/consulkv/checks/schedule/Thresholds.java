@@ -29,6 +29,10 @@ final class Thresholds {
   void resume(CheckStatus status) {
     successes = status == CheckStatus.PASSING ? beforePassing : 0;
     failures = status == CheckStatus.CRITICAL ? beforeCritical : 0;
+    if (status == CheckStatus.WARNING && beforeWarning < beforeCritical) {
+      // It may stand for failures, which must add up although the check keeps moving.
+      failures = beforeCritical - 1;
+    }
   }
 
   /// Returns the status after this result; empty if it does not change.

@@ -74,4 +74,12 @@ class ThresholdsTest {
     thresholds.resume(CRITICAL);
     assertThat(thresholds.on(PASSING)).isEmpty();
   }
+
+
+  @Test
+  void turnsCriticalAtTheNextFailureAfterResumingWithAWarningThatMayStandForFailures() {
+    var thresholds = new Thresholds(new CheckDefinitionBuilder().thresholds(0, 1, 3).build());
+    thresholds.resume(WARNING);
+    assertThat(thresholds.on(CRITICAL)).contains(CRITICAL);
+  }
 }

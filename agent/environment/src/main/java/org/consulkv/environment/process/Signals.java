@@ -16,8 +16,8 @@ public final class Signals {
     INTERRUPT("INT"),
     TERMINATED("TERM"),
 
-    /// Asks an agent for a graceful restart. Linux never sends it, and Java itself needs SIGUSR2.
-    STACK_FAULT("STKFLT"),
+    /// Linux never sends it, and Java itself needs SIGUSR2.
+    GRACEFUL_RESTART("STKFLT"),
     USER_DEFINED_1("USR1"),
     ALARM("ALRM"),
     VIRTUAL_ALARM("VTALRM"),
@@ -66,7 +66,7 @@ public final class Signals {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> signalHandler = Class.forName("sun.misc.SignalHandler");
       for (Kind kind : kinds) {
-        if ((kind == Kind.POWER_FAILURE || kind == Kind.STACK_FAULT)
+        if ((kind == Kind.POWER_FAILURE || kind == Kind.GRACEFUL_RESTART)
             && !"Linux".equals(System.getProperty("os.name"))) {
           continue;
         }

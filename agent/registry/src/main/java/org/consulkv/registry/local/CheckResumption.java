@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// **A status is carried over only once,** or an agent that keeps restarting would list a dead
 /// instance for ever. A saved result keeps its expiry until the check has a new one. The file is
-/// deleted at the start, and gets the index again only when all resumed checks have a new result.
+/// deleted at the start, and then names the resumed checks that still have no result.
 ///
 /// Threading: thread-safe; guarded by its own lock. Files and [Registrations] are used only by
 /// callers that may block, and on the executor.
@@ -65,7 +65,7 @@ public final class CheckResumption implements AutoCloseable {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-  private static final Duration AWAITING_PERIOD = Duration.ofMillis(250);
+  private static final Duration AWAITING_PERIOD = Duration.ofSeconds(1);
 
   private final LocalState state;
   private final Registrations registrations;
@@ -88,6 +88,7 @@ public final class CheckResumption implements AutoCloseable {
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final String bootId;
   private boolean mayRun;
+  private RestartState saved = RestartState.NONE;
 
   /// The ModifyIndex of `serfHealth` as last seen; 0 unless it is passing.
   private volatile long listedIndex;
@@ -233,6 +234,9 @@ public final class CheckResumption implements AutoCloseable {
     Map<FoldedName, Check> inCatalog = new HashMap<>();
     view.checks().forEach(check -> inCatalog.put(FoldedName.of(check.id()), check));
     resumed.forEach(check -> inCatalog.remove(FoldedName.of(check.id())));
+    for (String id : former.unconfirmed()) {
+      inCatalog.remove(FoldedName.of(id));
+    }
     Set<FoldedName> recent =
         registrations.withHeartbeatUntil(clock.now().minus(AgentRestarts.LIMIT));
     for (CheckDefinition check : candidates) {
@@ -249,44 +253,54 @@ public final class CheckResumption implements AutoCloseable {
     }
   }
 
-  private synchronized boolean awaitsResults() {
+  /// The IDs of the resumed checks that have had no result since.
+  private List<String> unconfirmed() {
     resumed.removeIf(check -> state.check(check.id()).isEmpty() || state.hasResult(check.id()));
-    return !resumed.isEmpty();
+    return resumed.stream().map(CheckDefinition::id).toList();
   }
 
   private synchronized CompletableFuture<Duration> saveIndex() {
-    if (awaitsResults()) {
-      return CompletableFuture.completedFuture(AWAITING_PERIOD);
-    }
     if (saving.isStarted()) {
-      save(new RestartState(listedIndex, bootId, false, List.of()));
+      save(new RestartState(listedIndex, bootId, unconfirmed(), false, List.of()));
     }
-    return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+    return CompletableFuture.completedFuture(
+        resumed.isEmpty() ? PeriodicTask.UNTIL_WOKEN : AWAITING_PERIOD);
   }
 
   /// Saves the present results for the next process. Call it when no heartbeat can arrive any more.
   /// Blocks.
   public synchronized void saveForRestart() {
-    close();
+    saving.close();
     long expires = clock.now().plus(AgentRestarts.LIMIT).getEpochSecond();
-    Map<FoldedName, Heartbeat> earlier = savedResults();
-    List<Heartbeat> results = new ArrayList<>();
+    List<Heartbeat> results = new ArrayList<>(unconfirmedResults());
+    Set<String> unconfirmed = Set.copyOf(unconfirmed());
     for (LocalCheck local : state.checks()) {
       Check check = local.check();
-      if (state.hasResult(check.id())) {
+      // An initial status that is critical says nothing, and must not end a grace period.
+      if (local.definition() != null
+          && !unconfirmed.contains(check.id())
+          && (state.hasResult(check.id()) || !check.status().equals(Check.CRITICAL))) {
         CheckStatus.of(check.status())
             .ifPresent(it -> results.add(new Heartbeat(check.id(), it, check.output(), expires)));
-      } else {
-        Optional.ofNullable(earlier.get(FoldedName.of(check.id()))).ifPresent(results::add);
       }
     }
-    save(new RestartState(awaitsResults() ? 0 : listedIndex, bootId, true, results));
+    save(new RestartState(listedIndex, bootId, unconfirmed(), true, results));
+  }
+
+  /// The results of the former process that are still the latest, with their old expiry.
+  private List<Heartbeat> unconfirmedResults() {
+    Map<FoldedName, Heartbeat> earlier = savedResults();
+    return unconfirmed().stream()
+        .map(id -> earlier.get(FoldedName.of(id)))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private void save(RestartState content) {
-    if (file == null) {
+    if (file == null || content.equals(saved)) {
       return;
     }
+    saved = content;
     try {
       DurableFiles.writeSecret(
           file, out -> out.write(SavedJson.withChecksum(SavedJson.restartState(content))));
@@ -298,9 +312,13 @@ public final class CheckResumption implements AutoCloseable {
     }
   }
 
-  /// Waits for a write that is in progress, so that none follows.
+  /// Passes on the results of the former process, as after a start that has failed. Blocks.
   @Override
   public synchronized void close() {
+    List<Heartbeat> results = unconfirmedResults();
+    if (saving.isStarted() && !results.isEmpty()) {
+      save(new RestartState(listedIndex, bootId, unconfirmed(), true, results));
+    }
     saving.close();
   }
 }

@@ -39,11 +39,16 @@ final class SavedJson {
   ///
   /// @param listedIndex the ModifyIndex of the node's passing `serfHealth`; 0 if it proves nothing
   /// @param bootId changes when the machine reboots; empty if it is unknown
+  /// @param unconfirmed the IDs of checks whose status in the catalog was carried over already
   /// @param isGraceful whether the process has stopped for a graceful restart
   /// @param results those of all checks at that time, each in the form of a heartbeat
   record RestartState(
-      long listedIndex, String bootId, boolean isGraceful, List<Heartbeat> results) {
-    static final RestartState NONE = new RestartState(0, "", false, List.of());
+      long listedIndex,
+      String bootId,
+      List<String> unconfirmed,
+      boolean isGraceful,
+      List<Heartbeat> results) {
+    static final RestartState NONE = new RestartState(0, "", List.of(), false, List.of());
   }
 
   private record ServiceFile(
@@ -84,6 +89,7 @@ final class SavedJson {
       JsonMapping.of(RestartState.class)
           .field("ListedIndex")
           .field("BootID", "bootId")
+          .field("Unconfirmed", TEXT.list())
           .field("Graceful", "isGraceful")
           .field("Results", HEARTBEAT.list());
 

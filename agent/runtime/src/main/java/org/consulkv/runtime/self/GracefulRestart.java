@@ -51,8 +51,12 @@ public final class GracefulRestart implements AutoCloseable {
   private final AtomicBoolean started = new AtomicBoolean();
   private final CompletableFuture<Optional<String>> announced = new CompletableFuture<>();
 
+  /// Whether the leader may not know of the return yet.
+  private volatile boolean owesReport;
+
   /// The last report of the return, which must not overtake the next announcement.
-  private volatile CompletableFuture<?> lastReport = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<Duration> lastReport =
+      CompletableFuture.completedFuture(Duration.ZERO);
 
   /// @param token returns the secret of the agent's token
   public GracefulRestart(
@@ -76,6 +80,7 @@ public final class GracefulRestart implements AutoCloseable {
   /// Call it if the former process has stopped for a graceful restart.
   public void returned() {
     if (!config.role().server()) {
+      owesReport = true;
       returning.start();
     }
   }
@@ -85,7 +90,10 @@ public final class GracefulRestart implements AutoCloseable {
   private CompletableFuture<Duration> reportReturn() {
     CompletableFuture<Duration> report =
         report(true)
-            .thenRun(cluster::repeatTags)
+            .thenRun(() -> {
+              owesReport = false;
+              cluster.repeatTags();
+            })
             .handle((_, failure) ->
                 failure == null || clock.nanos() - startNanos > AgentRestarts.LIMIT.toNanos()
                     ? PeriodicTask.UNTIL_WOKEN
@@ -116,7 +124,10 @@ public final class GracefulRestart implements AutoCloseable {
       announced.complete(Optional.empty());
       return announced;
     }
-    CompletableFuture<Void> accepted = lastReport.thenCompose(_ -> report(false));
+    CompletableFuture<Void> accepted =
+        lastReport
+            .thenCompose(_ -> owesReport ? reportReturn() : lastReport)
+            .thenCompose(_ -> report(false));
     Timers.Scheduled timeout =
         timers.after(
             TIMEOUT,

@@ -1,9 +1,13 @@
 package org.consulkv.cli.agent;
 
+import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
@@ -11,6 +15,9 @@ import org.consulkv.cli.command.Terminal;
 
 /// `consul restart`.
 public final class Restart extends ClientCommand {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(50);
+
   public Restart() {
     super(RequestScope.AGENT, "Error restarting");
   }
@@ -23,8 +30,9 @@ public final class Restart extends ClientCommand {
         """
         The agent exits with status 1, without leaving the cluster. You or your process
         supervisor must start it again, with the same data directory. If a client agent
-        is back within a minute, its services stay in discovery, and its sessions and
-        locks stay valid. Otherwise it is marked as failed.
+        is back within a minute, its services stay in discovery, and its sessions stay
+        valid. Otherwise it is marked as failed. "consul lock" tolerates 7 s without an
+        agent, unless you raise its -monitor-retry.
 
         With the systemd unit, use "systemctl restart consul" instead.
         """,
@@ -44,7 +52,24 @@ public final class Restart extends ClientCommand {
             "Warning: " + warning + ". The node fails unless it is back within seconds.");
       }
     }
-    terminal.print("The agent is stopping. Start it again within a minute.");
+    awaitStop(client);
+    terminal.print("The agent has stopped for a restart. Start it with the same data directory.");
     return ExitCode.OK;
+  }
+
+  /// Returns when the agent refuses a connection, so that a script can start the next one.
+  private static void awaitStop(Client client) {
+    long endNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
+    try {
+      while (System.nanoTime() - endNanos < 0) {
+        client.withTimeout(STOP_TIMEOUT).get("/v1/agent/version").send().close();
+        RetryDelay.REAL.pause(POLL);
+      }
+    } catch (ClientError _) {
+      return;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    throw new CommandError("Error restarting: the agent still answers. See its log.");
   }
 }

@@ -12,7 +12,9 @@ import org.consulkv.cli.client.RetryDelay;
 ///
 /// Threading: thread-safe.
 final class LockSession implements AutoCloseable {
-  private static final Duration TTL = Duration.ofSeconds(15);
+  /// Half of the shortest TTL.
+  private static final Duration RENEWAL = Duration.ofMillis(7500);
+
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /// Leaves time for further renewals, whatever `Retry-After` says.
@@ -29,13 +31,14 @@ final class LockSession implements AutoCloseable {
     this.lost = lost;
   }
 
+  /// @param lockDelay at least 15 s. It is also the TTL, so that the session outlasts the [Lease]
   /// @param behavior what happens to the session's keys when it ends
   /// @param lost called when the session no longer exists
   static LockSession create(
       LockRequests kv, String name, Duration lockDelay, String behavior, Runnable lost) {
     String id;
     try {
-      id = kv.createSession(name, TTL, lockDelay, behavior);
+      id = kv.createSession(name, /* ttl= */ lockDelay, lockDelay, behavior);
     } catch (ClientError e) {
       throw new ClientError("failed to create session: " + e.text());
     }
@@ -52,11 +55,11 @@ final class LockSession implements AutoCloseable {
   /// how long the lock may be used.
   private void renew() {
     boolean alive = true;
-    Duration pause = TTL.dividedBy(2);
+    Duration pause = RENEWAL;
     while (alive && !isClosedWithin(pause)) {
       try {
         alive = kv.renewSession(id);
-        pause = TTL.dividedBy(2);
+        pause = RENEWAL;
       } catch (ClientError e) {
         pause = Collections.min(List.of(RetryDelay.jittered(RETRY, e.retryAfter()), MAX_RETRY));
       }

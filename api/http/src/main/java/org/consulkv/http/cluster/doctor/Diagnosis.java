@@ -237,7 +237,7 @@ final class Diagnosis {
         if (member.isTrue("Server")) {
           down.add(member.text("Name"));
           serverDown(evidence);
-        } else {
+        } else if (!member.isTrue("Restarting")) {
           report.add(WARNING, Problem.MEMBERS_FAILED, evidence);
         }
       }

@@ -9,6 +9,8 @@ import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.peer.ClusterMembers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The client agents that have announced a graceful restart to this leader (ADR 0910). As with a
 /// BGP router (RFC 4724), their entries stay as they are for a while, whatever gossip reports.
@@ -21,6 +23,8 @@ import org.consulkv.server.engine.peer.ClusterMembers;
 ///
 /// Threading: guarded by its own lock, which is not held while the listener runs.
 public final class AgentRestarts {
+  private static final Logger LOG = LoggerFactory.getLogger(AgentRestarts.class);
+
   /// The time after its announcement by which an agent that has not returned is failed.
   public static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -71,6 +75,7 @@ public final class AgentRestarts {
       Restart earlier = byNode.get(FoldedName.of(node));
       if (earlier == null || earlier.hasReturned()) {
         hold(FoldedName.of(node), HOLD.toNanos(), false);
+        LOG.atInfo().addKeyValue("member", node).log("member is restarting, keeping its health");
       }
     }
   }
