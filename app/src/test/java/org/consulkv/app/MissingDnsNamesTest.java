@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -21,6 +25,7 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
@@ -30,6 +35,7 @@ class MissingDnsNamesTest {
   private static final String ROOT = "3f0e8a52-7c1d-4b6e-9a2f-0c5d1e7b9a11";
   private static final String READER = "5a1e8a52-7c1d-4b6e-9a2f-0c5d1e7b9a22";
   private static final int QUERIES = 1000;
+  private static final int IN_FLIGHT = 64;
 
   private final TestAgent server =
       new TestAgent(
@@ -45,6 +51,9 @@ class MissingDnsNamesTest {
               .formatted(server.lanPort, ROOT, TestAgent.TELEMETRY));
   private final SimpleResolver resolver =
       new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), client.dnsPort));
+
+  /// The number of names that [#floodInParallel] has used.
+  private int names;
 
   MissingDnsNamesTest() throws IOException {
     Await.until(() -> client.get("/v1/acl/token/self?token=" + ROOT).startsWith("200"));
@@ -104,6 +113,85 @@ class MissingDnsNamesTest {
     assertThat(calls).isBetween(1.0, (double) burst + perSecond * seconds);
     assertThat(client.agent.views().size()).isLessThan((int) (burst + perSecond * seconds));
     return codes;
+  }
+
+  /// Keeps [#IN_FLIGHT] queries for different names in flight for a time, and checks each response.
+  ///
+  /// @param pattern `#` is replaced by eight hexadecimal digits
+  private void floodInParallel(String pattern, int type, Duration time, Consumer<Message> check)
+      throws IOException {
+    long endNanos = System.nanoTime() + time.toNanos();
+    try (var socket = new DatagramSocket()) {
+      socket.connect(resolver.getAddress());
+      socket.setSoTimeout(10_000);
+      int open = 0;
+      do {
+        for (; open < IN_FLIGHT && (open == 0 || System.nanoTime() - endNanos < 0); open++) {
+          Name name = Name.fromString(pattern.replace("#", "%08x".formatted(++names)) + ".");
+          byte[] query = Message.newQuery(Record.newRecord(name, type, DClass.IN)).toWire();
+          socket.send(new DatagramPacket(query, query.length));
+        }
+        var response = new DatagramPacket(new byte[512], 512);
+        socket.receive(response);
+        check.accept(new Message(Arrays.copyOf(response.getData(), response.getLength())));
+      } while (--open > 0 || System.nanoTime() - endNanos < 0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "web-#.service.consul, A, NXDOMAIN, 3",
+    "n-#.node.consul, A, NXDOMAIN, 3",
+    "web.service.dc-#.consul, A, NXDOMAIN, 3",
+    "q-#.query.consul, A, NXDOMAIN SERVFAIL, 53",
+    "#.addr.consul, A, NOERROR, 3",
+    "x-#.consul, SOA, NOERROR, 3",
+    "x-#.consul, NS, NOERROR, 3",
+    "x-#.consul, IXFR, NOTIMP, 3"
+  })
+  void boundsCallsAndViewsWithManyQueriesInFlight(
+      String pattern, String type, String codes, int perSecond) throws IOException {
+    Consumer<Message> check = it -> assertThat(codes).contains(Rcode.string(it.getRcode()));
+    while (names < 500) { // spends the bursts
+      floodInParallel(pattern, Type.value(type), Duration.ofMillis(100), check);
+    }
+    long startNanos = System.nanoTime();
+    double callsBefore = client.metric("client_rpc ");
+    long viewsBefore = client.agent.views().size();
+
+    floodInParallel(pattern, Type.value(type), Duration.ofSeconds(2), check);
+
+    double calls = client.metric("client_rpc ") - callsBefore;
+    long views = client.agent.views().size() - viewsBefore;
+    long limit =
+        10 + perSecond * Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 1000;
+    System.out.println(pattern + " " + type + ": " + calls + " calls, " + names + " queries");
+    assertThat(calls).isLessThanOrEqualTo((double) limit);
+    assertThat(views).isLessThanOrEqualTo(limit);
+  }
+
+  @Test
+  void namesThatExistDoNotSpendTheBudget() throws IOException {
+    String template =
+        "{'Name':'all-','Template':{'Type':'name_prefix_match'},'Service':{'Service':'web'}}";
+    assertThat(server.answer("POST", "/v1/query?token=" + ROOT, template.replace('\'', '"')))
+        .startsWith("200");
+    for (int i = 0; i < 30; i++) {
+      assertThat(ask("q-" + i + ".query.consul")).isEqualTo("NXDOMAIN");
+    }
+
+    floodInParallel(
+        "all-#.query.consul",
+        Type.A,
+        Duration.ofSeconds(1),
+        it -> assertThat(it.getRcode()).isEqualTo(Rcode.NOERROR));
+  }
+
+  @Test
+  void answersAnAddressNameWithItsAddress() {
+    assertThat(send("0A000002.addr.consul").getSection(Section.ANSWER))
+        .extracting(Record::rdataToString)
+        .containsExactly("10.0.0.2");
   }
 
   @Test
@@ -173,7 +261,7 @@ class MissingDnsNamesTest {
     assertThat(server.answer("POST", "/v1/query?token=" + ROOT, query)).startsWith("200");
     assertThat(ask(known)).isEqualTo("NOERROR");
 
-    assertThat(flood(pattern, 120, 55)).isSubsetOf("NXDOMAIN", code);
+    assertThat(flood(pattern, 130, 55)).isSubsetOf("NXDOMAIN", code);
 
     assertThat(ask(known)).isEqualTo("NOERROR");
   }

@@ -74,7 +74,7 @@ public final class DnsServer implements AutoCloseable {
     agent.declare(List.of(RemoteLookup.DECLARATION));
     String node = agent.config().node().name();
     Executor workers = WorkerThreads.of("dns-responses", 1);
-    var missing = new MissingNames(agent.views());
+    var missing = new MissingNames(agent.views(), workers);
     var views =
         new ViewAnswers(agent.views(), agent.cluster(), node, shared, missing, serial, workers);
     return new AnswerSource(

@@ -90,7 +90,7 @@ public final class ServicesRun extends ClientCommand {
         "Runs a program, and registers it as a service while it runs",
         """
         The instance is healthy once PROGRAM listens on -port. It leaves discovery
-        within milliseconds when PROGRAM or this command dies, and is registered again
+        about 0.1 s after PROGRAM or this command dies, and is registered again
         if the agent loses it. Add a health check to notice a PROGRAM that hangs.
         HOST in the default ID is -address, or else the name of this machine.
 

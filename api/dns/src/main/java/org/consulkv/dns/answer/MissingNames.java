@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.cache.view.Demand;
@@ -41,13 +41,15 @@ import org.consulkv.server.engine.view.View;
 /// 2. When they are frequent, the agent looks the name up in the list of services or nodes, and its
 ///    datacenter in that of datacenters. These are views of the DNS token, so they show only what
 ///    it may read. The first two are followed, so a new name is seen at once.
-/// 3. Without such a list, a server is asked until the misses are excessive. A name that was
-///    missing before is then asked for once in [#MAX_AGE], and a new one is refused. No list can
-///    have all prepared queries, because the token may execute those that it cannot read. Servers
-///    of release 2.1 have no list of nodes.
+/// 3. Without such a list, the call is rate-limited. It takes a token before it starts, so that
+///    calls in flight count too, and returns it if the name exists. Without a token, a name that
+///    was missing before is asked for once in [#MAX_AGE], and a new one is refused. No list can
+///    have all prepared queries, because the DNS token may execute those that it cannot read.
+///    Servers of release 2.1 have no list of nodes.
 ///
-/// A miss is counted when its call has ended, so any number of existing names can be asked for at
-/// once. The limit of waiting queries bounds the calls in flight.
+/// Misses stay frequent for [#FREQUENT_FOR] after the last one above the rate. Names that are
+/// denied without a call count too, so a flood never returns to step 1, where only the limit of
+/// waiting queries bounds the calls in flight.
 ///
 /// Threading: thread-safe; guarded by its own lock. Futures complete on threads that must not be
 /// blocked.
@@ -57,6 +59,8 @@ public final class MissingNames {
   private static final int EXCESSIVE_PER_SECOND = 50;
   private static final int EXCESSIVE_BURST = 100;
 
+  private static final Duration FREQUENT_FOR = Duration.ofSeconds(10);
+
   /// The greatest age of an answer that says that a name is missing, if nothing reports changes.
   static final Duration MAX_AGE = Duration.ofSeconds(1);
 
@@ -64,10 +68,8 @@ public final class MissingNames {
   private static final Duration LIST_PAUSE = Duration.ofSeconds(10);
 
   private final Views views;
+  private final Executor workers;
   private final Map<Kind, Budget> budgets = new EnumMap<>(Kind.class);
-
-  /// The folded names of each list, for as long as its view exists.
-  private final Map<View<?>, NavigableSet<String>> names = new WeakHashMap<>();
 
   /// The ends of the pauses, by subject and datacenter.
   private final BoundedCache<List<Object>, Long> pauses =
@@ -75,12 +77,18 @@ public final class MissingNames {
 
   /// The result of looking for a name without a call of its own.
   enum Verdict {
-    /// The name exists, or a call for it is within the budget.
+    /// The name exists.
     ASK,
+    /// No list decides, and a call was charged to the budget. If it finds the name, the caller must
+    /// [MissingNames#refund] it.
+    ASK_CHARGED,
     MISSING,
     /// No list decides, and the budget is spent.
     OVER_BUDGET
   }
+
+  /// The folded names of one version of a list.
+  private record Names(CompletableFuture<NavigableSet<String>> folded) {}
 
   private static final class Budget {
     private final TokenBucket frequent;
@@ -98,8 +106,10 @@ public final class MissingNames {
     }
   }
 
-  public MissingNames(Views views) {
+  /// @param workers sort the lists, which is too slow for a network thread
+  public MissingNames(Views views, Executor workers) {
     this.views = views;
+    this.workers = workers;
     for (Kind kind : Kind.values()) {
       budgets.put(kind, new Budget(nanos()));
     }
@@ -116,13 +126,22 @@ public final class MissingNames {
   /// Counts a miss.
   ///
   /// @param isRestricted whether the token may not read all names of this kind
-  synchronized void count(Kind kind, boolean isRestricted) {
+  void count(Kind kind, boolean isRestricted) {
+    budget(kind).wasRestricted = isRestricted;
+    count(kind);
+  }
+
+  private synchronized void count(Kind kind) {
     Budget budget = budget(kind);
     long nowNanos = nanos();
-    var _ = budget.frequent.tryTake(nowNanos);
-    var _ = budget.excessive.tryTake(nowNanos);
-    budget.frequentUntilNanos = nowNanos + budget.frequent.waitNanos(nowNanos);
-    budget.wasRestricted = isRestricted;
+    if (!budget.frequent.tryTake(nowNanos)) {
+      budget.frequentUntilNanos = nowNanos + FREQUENT_FOR.toNanos();
+    }
+  }
+
+  /// Returns the token of a call with [Verdict#ASK_CHARGED] that has found its name.
+  synchronized void refund(Kind kind) {
+    budget(kind).excessive.refund();
   }
 
   /// Whether queries of this kind need [#decide]. With `allow_stale = false`, only the leader may
@@ -138,21 +157,33 @@ public final class MissingNames {
   }
 
   private synchronized Verdict withoutList(Kind kind) {
-    return budget(kind).excessive.waitNanos(nanos()) > 0 ? Verdict.OVER_BUDGET : Verdict.ASK;
+    return budget(kind).excessive.tryTake(nanos()) ? Verdict.ASK_CHARGED : Verdict.OVER_BUDGET;
   }
 
   /// Looks for a name in the lists. Never fails.
   CompletableFuture<Verdict> decide(LookupRequest request, Target target, String token) {
+    return inAnyDatacenter(request, target, token)
+        .thenApply(verdict -> {
+          if (verdict == Verdict.MISSING || verdict == Verdict.OVER_BUDGET) {
+            count(target.kind());
+          }
+          return verdict;
+        });
+  }
+
+  private CompletableFuture<Verdict> inAnyDatacenter(
+      LookupRequest request, Target target, String token) {
     String datacenter = request.topic().datacenter();
     if (datacenter.isEmpty()) {
       return inDatacenter(request, target, token);
     }
-    return list(new Datacenters(), "", token, StalenessPolicy.ofDatacenters(MAX_AGE))
+    Demand demand = StalenessPolicy.ofDatacenters(MAX_AGE);
+    return list(new Datacenters(), Function.identity(), "", token, demand)
         .thenCompose(all -> {
           if (all.isEmpty()) {
             return completedFuture(withoutList(target.kind()));
           }
-          return contains(all.get(), Function.identity(), datacenter)
+          return all.get().contains(FoldedName.fold(datacenter))
               ? inDatacenter(request, target, token)
               : completedFuture(Verdict.MISSING);
         });
@@ -161,55 +192,41 @@ public final class MissingNames {
   private CompletableFuture<Verdict> inDatacenter(
       LookupRequest request, Target target, String token) {
     String datacenter = request.topic().datacenter();
+    String name = FoldedName.fold(target.name());
     Demand demand = StalenessPolicy.ofService(request.config());
     return switch (target.kind()) {
       case SERVICE ->
-          list(new CatalogReads.Services(), datacenter, token, demand)
+          list(new CatalogReads.Services(), Map::keySet, datacenter, token, demand)
               .thenApply(all ->
-                  all.map(it -> ofService(it, target.name()))
+                  all.map(it -> it.contains(name) ? Verdict.ASK : Verdict.MISSING)
                       .orElseGet(() -> withoutList(Kind.SERVICE)));
       case NODE ->
-          list(new CatalogReads.NodeNames(), datacenter, token, demand)
-              .thenApply(all ->
-                  all.map(it -> ofNode(it, target.name())).orElseGet(() -> withoutList(Kind.NODE)));
+          list(new CatalogReads.NodeNames(), Function.identity(), datacenter, token, demand)
+              .thenApply(
+                  all -> all.map(it -> ofNode(it, name)).orElseGet(() -> withoutList(Kind.NODE)));
       case IMPOSSIBLE -> completedFuture(Verdict.MISSING);
       case ZONE -> completedFuture(Verdict.ASK);
       case QUERY, MESH, ADDRESS -> completedFuture(withoutList(target.kind()));
     };
   }
 
-  private Verdict ofService(View<Map<String, SortedSet<String>>> all, String name) {
-    return contains(all, Map::keySet, name) ? Verdict.ASK : Verdict.MISSING;
-  }
-
   /// A node is also found by the start of its id.
-  private Verdict ofNode(View<List<String>> all, String name) {
-    String folded = FoldedName.fold(name);
-    String next = namesOf(all, Function.identity()).ceiling(folded);
+  private Verdict ofNode(NavigableSet<String> all, String folded) {
+    String next = all.ceiling(folded);
     if (next == null || !next.startsWith(folded)) {
       return Verdict.MISSING;
     }
     return next.equals(folded) ? Verdict.ASK : withoutList(Kind.NODE);
   }
 
-  private <T> boolean contains(
-      View<T> all, Function<T, ? extends Collection<String>> toNames, String name) {
-    return namesOf(all, toNames).contains(FoldedName.fold(name));
-  }
-
-  private synchronized <T> NavigableSet<String> namesOf(
-      View<T> all, Function<T, ? extends Collection<String>> toNames) {
-    return names.computeIfAbsent(
-        all,
-        _ ->
-            toNames.apply(all.rows().getFirst()).stream()
-                .map(FoldedName::fold)
-                .collect(Collectors.toCollection(TreeSet::new)));
-  }
-
-  /// Returns empty if no server confirms the list: a stale one would deny names that exist.
-  private <T> CompletableFuture<Optional<View<T>>> list(
-      Subject<T> subject, String datacenter, String token, Demand demand) {
+  /// Returns the folded names of a list; empty if no server confirms it, because a stale one would
+  /// deny names that exist.
+  private <T> CompletableFuture<Optional<NavigableSet<String>>> list(
+      Subject<T> subject,
+      Function<T, ? extends Collection<String>> toNames,
+      String datacenter,
+      String token,
+      Demand demand) {
     List<Object> key = List.of(subject, datacenter);
     Long pausedUntilNanos = pauses.get(key);
     if (pausedUntilNanos != null && nanos() - pausedUntilNanos < 0) {
@@ -217,14 +234,27 @@ public final class MissingNames {
     }
     return views
         .get(subject, datacenter, token, demand)
-        .handle((found, failure) -> {
-          if (failure != null) {
-            ViewAnswers.reportIfUnexpected(failure);
-            pauses.put(key, nanos() + LIST_PAUSE.toNanos(), 0);
-            return Optional.empty();
-          }
-          return Optional.of(found.value())
-              .filter(_ -> found.source() != ViewAnswer.Source.LAST_KNOWN);
+        .thenCompose(found ->
+            found.source() == ViewAnswer.Source.LAST_KNOWN
+                ? completedFuture(Optional.<NavigableSet<String>>empty())
+                : namesOf(found.value(), toNames, workers).thenApply(Optional::of))
+        .exceptionally(failure -> {
+          ViewAnswers.reportIfUnexpected(failure);
+          pauses.put(key, nanos() + LIST_PAUSE.toNanos(), 0);
+          return Optional.empty();
         });
+  }
+
+  /// Folds and sorts the names on a worker, once for each version of a list.
+  static <T> CompletableFuture<NavigableSet<String>> namesOf(
+      View<T> list, Function<T, ? extends Collection<String>> toNames, Executor workers) {
+    Supplier<NavigableSet<String>> sort =
+        () ->
+            toNames.apply(list.rows().getFirst()).stream()
+                .map(FoldedName::fold)
+                .collect(Collectors.toCollection(TreeSet::new));
+    return list.shared(
+            Names.class, Names.class, () -> new Names(CompletableFuture.supplyAsync(sort, workers)))
+        .folded();
   }
 }

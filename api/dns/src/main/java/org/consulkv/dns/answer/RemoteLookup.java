@@ -24,6 +24,7 @@ import org.consulkv.server.engine.view.View;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
 
 /// Finds the records for a name on a server. It is a key of the agent's cache, so it contains
 /// nothing that differs between clients which get the same records, such as the transport or the
@@ -58,7 +59,7 @@ public record RemoteLookup(Bytes name, int type, ZoneSettings settings, String n
   /// @param asker null for a result that any client may get
   static RemoteLookup of(LookupRequest request, String node, @Nullable InetAddress asker) {
     return new RemoteLookup(
-        Bytes.owning(request.question().name().toWireCanonical()),
+        Bytes.owning(request.zone().representative(request.question()).toWireCanonical()),
         request.question().type(),
         // A server of release 2.0 writes all names in the first domain.
         request.zone().answering(request.question().name()).config(),
@@ -110,9 +111,12 @@ public record RemoteLookup(Bytes name, int type, ZoneSettings settings, String n
         .answer(this, context.caller(), context.secret());
   }
 
+  /// The cache never reuses an empty result. But a token that may not read the servers always gets
+  /// the zone without NS records, so that result counts as found.
   @Override
   public boolean isEmpty(List<LookupResult> rows) {
-    return rows.getFirst().choices().isEmpty();
+    LookupResult result = rows.getFirst();
+    return type == Type.NS ? result.isMiss() : result.choices().isEmpty();
   }
 
   @Override

@@ -34,6 +34,15 @@ public final class StalenessPolicy {
         level, config.maxStale(), Duration.ZERO, maxAge(config), false, TIMEOUT, true);
   }
 
+  /// As [#ofLookup], but a result is reused for a time, unless only the leader may answer.
+  static Demand ofSharedLookup(DnsConfig config, Duration reuse) {
+    Duration maxAge = maxAge(config);
+    Duration fresh = reuse.compareTo(maxAge) < 0 ? reuse : maxAge;
+    return config.allowStale()
+        ? new Demand(Level.CACHED, config.maxStale(), fresh, maxAge, false, TIMEOUT, true)
+        : ofLookup(config);
+  }
+
   /// The list of datacenters cannot be followed.
   static Demand ofDatacenters(Duration maxAge) {
     return new Demand(Level.CACHED, QueryOptions.ANY_AGE, maxAge, maxAge, false, TIMEOUT, true);

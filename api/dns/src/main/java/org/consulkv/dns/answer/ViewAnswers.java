@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.consulkv.cache.view.Demand;
 import org.consulkv.cache.view.NoViewException;
 import org.consulkv.cache.view.ViewAnswer;
 import org.consulkv.cache.view.Views;
@@ -57,20 +58,22 @@ public record ViewAnswers(
     var subject = new ServiceSubject(topic.service().orElseThrow());
     if (!missing.areFrequent(Kind.SERVICE, request.config())
         || views.peek(subject, topic.datacenter(), token).isPresent()) {
-      return fromView(request, subject, token);
+      return fromView(request, subject, token, false);
     }
     return missing
         .decide(request, new Target(Kind.SERVICE, subject.name()), token)
         .thenCompose(verdict ->
             switch (verdict) {
-              case ASK -> fromView(request, subject, token);
+              case ASK -> fromView(request, subject, token, false);
+              case ASK_CHARGED -> fromView(request, subject, token, true);
               case MISSING -> completedFuture(encode(request, missing.result(Kind.SERVICE)));
               case OVER_BUDGET -> completedFuture(Optional.empty());
             });
   }
 
+  /// @param isCharged whether the call has taken a token from the budget of missing names
   private CompletableFuture<Optional<EncodedAnswer>> fromView(
-      LookupRequest request, ServiceSubject subject, String token) {
+      LookupRequest request, ServiceSubject subject, String token, boolean isCharged) {
     Topic topic = request.topic();
     return views
         .get(subject, topic.datacenter(), token, StalenessPolicy.ofService(request.config()))
@@ -78,6 +81,8 @@ public record ViewAnswers(
           View<Health> view = found.value();
           if (view.isEmpty() && !found.wasKnown()) { // one that is read often is followed
             missing.count(Kind.SERVICE, view.position().permissions() != 0);
+          } else if (isCharged && !view.isEmpty()) {
+            missing.refund(Kind.SERVICE);
           }
           // Only through compression do the records of a shared response get each client's
           // spelling.
@@ -118,23 +123,29 @@ public record ViewAnswers(
   ///
   /// @return empty for an address that the catalog does not contain
   public CompletableFuture<Optional<EncodedAnswer>> lookUp(LookupRequest request, String token) {
+    Optional<Answer> local =
+        Lookup.withoutCatalog(request.zone(), request.question(), serial.getAsLong());
+    if (local.isPresent()) {
+      return completedFuture(local.map(it -> encode(request, it)));
+    }
     Target target = Target.of(request.zone(), request.question());
     Kind kind = target.kind();
     if (!missing.areFrequent(kind, request.config())) {
-      return ask(request, kind, token);
+      return ask(request, kind, token, false);
     }
     Optional<ViewAnswer<LookupResult>> last =
         views
             .peek(RemoteLookup.of(request, node, null), request.topic().datacenter(), token)
             .map(found -> found.with(found.value().rows().getFirst()));
     if (last.isPresent() && !last.get().value().isMiss()) {
-      return ask(request, kind, token);
+      return ask(request, kind, token, false);
     }
     return missing
         .decide(request, target, token)
         .thenCompose(verdict ->
             switch (verdict) {
-              case ASK -> ask(request, kind, token);
+              case ASK -> ask(request, kind, token, false);
+              case ASK_CHARGED -> ask(request, kind, token, true);
               case MISSING -> completedFuture(encode(request, missing.result(kind)));
               case OVER_BUDGET ->
                   last.map(miss -> repeat(request, kind, token, miss))
@@ -146,7 +157,7 @@ public record ViewAnswers(
       LookupRequest request, Kind kind, String token, ViewAnswer<LookupResult> miss) {
     return miss.contact().last().compareTo(MissingNames.MAX_AGE) <= 0
         ? completedFuture(encode(request, miss.value()))
-        : ask(request, kind, token);
+        : ask(request, kind, token, false);
   }
 
   /// Most addresses are not in the catalog, so their reverse lookups still go to the recursors.
@@ -158,20 +169,25 @@ public record ViewAnswers(
                 ErrorKind.TOO_MANY_REQUESTS, "too many DNS queries for names that do not exist"));
   }
 
+  /// @param isCharged whether the call has taken a token from the budget of missing names
   private CompletableFuture<Optional<EncodedAnswer>> ask(
-      LookupRequest request, Kind kind, String token) {
+      LookupRequest request, Kind kind, String token, boolean isCharged) {
+    Name name = request.question().name();
+    Demand demand =
+        request.zone().representative(request.question()).equals(name)
+            ? StalenessPolicy.ofLookup(request.config())
+            : StalenessPolicy.ofSharedLookup(request.config(), MissingNames.MAX_AGE);
     long deadlineNanos = cluster.router().nanos() + RemoteLookup.TIMEOUT.toNanos();
     return views
-        .get(
-            RemoteLookup.of(request, node, null),
-            request.topic().datacenter(),
-            token,
-            StalenessPolicy.ofLookup(request.config()))
+        .get(RemoteLookup.of(request, node, null), request.topic().datacenter(), token, demand)
         .thenCompose(found -> {
           LookupResult result = found.value().rows().getFirst();
           boolean isCurrent = found.source() != ViewAnswer.Source.LAST_KNOWN;
           if (isCurrent) {
             countIfMiss(kind, result);
+          }
+          if (isCharged && !result.isMiss()) {
+            missing.refund(kind);
           }
           return result.dependsOnAsker() && isCurrent
               ? execute(request, kind, token)
@@ -213,9 +229,12 @@ public record ViewAnswers(
   }
 
   private Optional<EncodedAnswer> encode(LookupRequest request, LookupResult result) {
+    return toAnswer(request, result).map(it -> encode(request, it));
+  }
+
+  private static EncodedAnswer encode(LookupRequest request, Answer answer) {
     var builder = new ResponseBuilder(request.config(), false);
-    return toAnswer(request, result)
-        .map(it -> request.encode(request.query().general(false), it, builder));
+    return request.encode(request.query().general(false), answer, builder);
   }
 
   private Optional<Answer> toAnswer(LookupRequest request, LookupResult result) {

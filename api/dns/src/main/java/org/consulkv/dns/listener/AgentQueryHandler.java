@@ -63,7 +63,7 @@ import org.xbill.DNS.Type;
 /// | a service of another datacenter | the view of the service | the view of the service |
 /// | any other | its state; a lookup if it is degraded, or for another datacenter | a lookup on a server |
 ///
-/// A lookup also answers for a service whose view cannot.
+/// A lookup also answers for a service whose view cannot. An `addr` name needs no server.
 ///
 /// Threading: confined to its event loop.
 final class AgentQueryHandler implements QueryHandler {

@@ -91,6 +91,25 @@ public final class Lookup {
         : Optional.empty();
   }
 
+  /// Answers a question that needs no data: a zone transfer, or a name that contains its address.
+  ///
+  /// @return empty for any other
+  public static Optional<Answer> withoutCatalog(Zone zone, Question question, long serial) {
+    if (!zone.contains(question.name())) {
+      return Optional.empty();
+    }
+    if (question.type() == Type.AXFR || question.type() == Type.IXFR) {
+      return Optional.of(Answer.empty(Rcode.NOTIMP));
+    }
+    if (!question.isAboutZone()
+        && ParsedName.of(zone.labels(question.name()), question.type())
+            instanceof OfAddress(var hex)) {
+      var lookup = new Lookup(zone.answering(question.name()), QueryExecutor.NONE, serial);
+      return Optional.of(lookup.address(question, hex));
+    }
+    return Optional.empty();
+  }
+
   /// Answers a question [about a service][Topic#service] from its instances alone.
   ///
   /// @param restricted whether the caller may not read all of them
@@ -176,9 +195,7 @@ public final class Lookup {
               zone.serviceTtl(service),
               Order.ANY);
       case OfQuery(var nameOrId, var _) -> query(catalogReader, nameOrId, question, instances);
-      // A copy, because the object of the question stands for each client's own spelling.
-      case OfAddress(var hex) ->
-          address(new Name(question.name().canonicalize(), 0), hex, question.type());
+      case OfAddress(var hex) -> address(question, hex);
     };
   }
 
@@ -247,7 +264,10 @@ public final class Lookup {
 
   /// Answers with the address that the name contains, if it has the asked type. Some clients, such
   /// as nginx, ask for both families, and reject a response with a record of the other one.
-  private Answer address(Name owner, String hex, int type) {
+  private Answer address(Question question, String hex) {
+    // A copy, because the object of the question stands for each client's own spelling.
+    var owner = new Name(question.name().canonicalize(), 0);
+    int type = question.type();
     if (hex.length() != V4_HEX && hex.length() != V6_HEX) {
       return Answer.empty(Rcode.NOERROR);
     }

@@ -88,6 +88,13 @@ public final class Zone {
         : this;
   }
 
+  /// The name for which to look up the answer: the domain for a question about the zone, because
+  /// all its names have the same answer, and otherwise the name of the question.
+  public Name representative(Question question) {
+    Name name = question.name();
+    return question.isAboutZone() && contains(name) ? answering(name).domain : name;
+  }
+
   /// If one domain contains the other, the longer one counts.
   private boolean isInAltDomain(Name name) {
     return altDomain.isPresent()

@@ -51,6 +51,11 @@ public final class TokenBucket {
     return true;
   }
 
+  /// Returns a token that was taken.
+  public void refund() {
+    tokens = Math.min(capacity, tokens + 1);
+  }
+
   private boolean isUnlimited() {
     return perNano == Double.POSITIVE_INFINITY;
   }
