@@ -2,6 +2,7 @@ package org.consulkv.server;
 
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ReplicatedLog;
@@ -103,7 +104,7 @@ final class EngineComponents implements AutoCloseable {
     capabilities
         .provide(StateUpgrade.class, upgrade)
         .provide(CallerLoad.class, load)
-        .provide(ViewHistory.class, new ViewHistory(HeapShare.VIEW_HISTORY::bytes));
+        .provide(ViewHistory.class, new ViewHistory(MemoryPlan.PROCESS::viewHistoryBytes));
   }
 
   /// Creates the gateway. Call it once, because each gateway has rate limits of its own.

@@ -55,7 +55,8 @@ public enum HeapShare {
 
   /// The cache of reads: all views of a client agent, and those of other datacenters on a server.
   CACHE(Scope.AGENT, 128, 9),
-  /// The ids of the rows of the views that a server sends, and of their recent changes.
+  /// The ids of the rows of the views that a server sends, and of their recent changes. This is the
+  /// guaranteed part; see [MemoryPlan#viewHistoryBytes].
   VIEW_HISTORY(Scope.AGENT, 128, 0),
 
   /// The settings of proxies, and empty values, as Consul's agents sent them.

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 /// Divides the heap among the state, the [HeapShare]s, and the agents of one process (ADR 0189).
 ///
 /// The state has 60 % of the heap, and the shares of a server have less than the rest. Open
-/// requests and replaced rows borrow what the state leaves free. A process without a server has the
-/// shares of a client agent.
+/// requests, the view history and replaced rows borrow what the state leaves free, in this order. A
+/// process without a server has the shares of a client agent.
 ///
 /// Threading: thread-safe.
 public final class MemoryPlan {
@@ -21,6 +21,10 @@ public final class MemoryPlan {
   /// Open requests borrow less than the difference between the states of the only server and of one
   /// in a cluster, so they never reduce the capacity of a cluster.
   private static final int OPEN_REQUESTS_LOAN_DIVISOR = 6;
+
+  /// Enough for the ids of all instances of the largest state of a cluster, twice: for their
+  /// services, and for one selection from each.
+  private static final int VIEW_HISTORY_LOAN_DIVISOR = 32;
 
   private static final int REPLACED_ROWS_LOAN_DIVISOR = 8;
   private static final int COMMAND_DATA_DIVISOR = 3;
@@ -77,14 +81,24 @@ public final class MemoryPlan {
         + Math.clamp(unusedStateBytes(), 0, heapBytes / OPEN_REQUESTS_LOAN_DIVISOR);
   }
 
+  /// The present limit of one server's view history: [HeapShare#VIEW_HISTORY], and its part of up
+  /// to 1/32 of the heap that neither the state nor open requests use.
+  public long viewHistoryBytes() {
+    return bytes(HeapShare.VIEW_HISTORY) + viewHistoryLoanBytes() / Math.max(1, servers.get());
+  }
+
+  private long viewHistoryLoanBytes() {
+    return Math.clamp(unusedStateBytes() - lentBytes(), 0, heapBytes / VIEW_HISTORY_LOAN_DIVISOR);
+  }
+
   /// The present limit of replaced rows: [HeapShare#REPLACED_ROWS], and up to an eighth of the heap
-  /// that neither the state nor open requests use.
+  /// that the state and the other loans leave.
   ///
   /// @param moreBytes raises the eighth
   public long replacedRowsBytes(long moreBytes) {
     long maxLoan = heapBytes / REPLACED_ROWS_LOAN_DIVISOR + moreBytes;
     return bytes(HeapShare.REPLACED_ROWS)
-        + Math.clamp(unusedStateBytes() - lentBytes(), 0, maxLoan);
+        + Math.clamp(unusedStateBytes() - lentBytes() - viewHistoryLoanBytes(), 0, maxLoan);
   }
 
   /// The present limit of one server's state.

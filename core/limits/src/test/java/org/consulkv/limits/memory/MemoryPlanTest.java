@@ -60,7 +60,8 @@ class MemoryPlanTest {
         fillOpenRequests(plan);
         long others = fixedBytes(plan, servers, clients) + plan.openRequests().usedBytes();
 
-        assertThat(others + stored + plan.replacedRowsBytes(heap)).isLessThan(heap);
+        long historyLoan = (plan.viewHistoryBytes() - plan.bytes(HeapShare.VIEW_HISTORY)) * servers;
+        assertThat(others + stored + historyLoan + plan.replacedRowsBytes(heap)).isLessThan(heap);
         assertThat(others + plan.stateBytes(alone) * servers + plan.bytes(HeapShare.REPLACED_ROWS))
             .as("after the state has grown to its limit")
             .isLessThan(heap);
@@ -88,6 +89,18 @@ class MemoryPlanTest {
 
     assertThat(plan.stateBytes(true)).isEqualTo(520_000);
     assertThat(plan.stateBytes(false)).isEqualTo(480_000);
+  }
+
+  @Test
+  void theViewHistoryBorrowsOnlyWhatTheStateLeaves() {
+    MemoryPlan plan = plan(HEAP, 1, 0);
+    Runnable remove = plan.addState(() -> plan.stateBytes(false));
+    fillOpenRequests(plan);
+    assertThat(plan.viewHistoryBytes()).isEqualTo(HEAP / 128 + HEAP / 32);
+
+    remove.run();
+    var _ = plan.addState(() -> plan.stateBytes(true));
+    assertThat(plan.viewHistoryBytes()).isEqualTo(HEAP / 128);
   }
 
   @Test

@@ -25,6 +25,11 @@ final class Revisions {
   /// Steps are kept until they have this many ids, or as many as there are rows.
   private static final int MIN_STEP_IDS = 256;
 
+  /// A [#shortened] history keeps this many ids, or one for every [#ROWS_PER_SHORT_STEP_ID] rows.
+  private static final int MIN_SHORT_STEP_IDS = 4;
+
+  private static final int ROWS_PER_SHORT_STEP_ID = 16;
+
   /// The memory of an id without its bytes, and of a revision.
   private static final int ID_BYTES = 52;
 
@@ -83,13 +88,37 @@ final class Revisions {
     digest = hash == null ? head.digest() : sum;
   }
 
+  private Revisions(Revisions same, List<Step> steps) {
+    position = same.position;
+    ids = same.ids;
+    revisions = same.revisions;
+    hashes = same.hashes;
+    digest = same.digest;
+    this.steps = steps;
+  }
+
+  /// Returns a copy with only the latest steps, which take a fraction of the memory of the rows'
+  /// ids.
+  Revisions shortened() {
+    return new Revisions(
+        this, latest(steps, Math.max(MIN_SHORT_STEP_IDS, ids.length / ROWS_PER_SHORT_STEP_ID)));
+  }
+
   private List<Step> stepsAfter(Revisions earlier) {
+    List<Step> all = new ArrayList<>(earlier.steps.size() + 1);
+    all.add(new Step(earlier.position.index(), earlier.digest, differences(earlier)));
+    all.addAll(earlier.steps);
+    return latest(all, Math.max(MIN_STEP_IDS, ids.length));
+  }
+
+  /// Returns the first step, and those after it that fit into the limits. A step without ids counts
+  /// as one.
+  private static List<Step> latest(List<Step> steps, int maxIds) {
     List<Step> kept = new ArrayList<>();
-    kept.add(new Step(earlier.position.index(), earlier.digest, differences(earlier)));
-    int left = Math.max(MIN_STEP_IDS, ids.length) - kept.getFirst().touched.size();
-    for (Step step : earlier.steps) {
-      left -= step.touched.size();
-      if (left < 0 || kept.size() == MAX_STEPS) {
+    int left = maxIds;
+    for (Step step : steps) {
+      left -= Math.max(1, step.touched.size());
+      if (!kept.isEmpty() && (left < 0 || kept.size() == MAX_STEPS)) {
         break;
       }
       kept.add(step);

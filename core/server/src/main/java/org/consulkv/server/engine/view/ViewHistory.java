@@ -50,6 +50,10 @@ import org.jspecify.annotations.Nullable;
 /// revision whenever it changes. The digest detects a subscriber whose rows came from a diverged
 /// server. Losing an entry or a step only costs a transfer of all rows.
 ///
+/// **Memory.** Old steps serve only subscribers that are far behind, but an evicted entry makes
+/// every subscriber of its subject fetch all rows at the next change. So once the cache is three
+/// quarters full, an entry that advances keeps only its latest steps.
+///
 /// Threading: thread-safe; each entry is guarded by its own lock.
 public final class ViewHistory {
   private static final int ENTRY_BYTES = 512;
@@ -167,7 +171,11 @@ public final class ViewHistory {
     return (Entry<E>) entries.computeIfAbsent(key, key.bytes(), _ -> new Entry<E>());
   }
 
-  private static final class Entry<E> {
+  private boolean isCrowded() {
+    return entries.usedBytes() > entries.limitBytes() / 4 * 3;
+  }
+
+  private final class Entry<E> {
     private volatile @Nullable Revisions revisions;
     private long stateIndex;
 
@@ -207,7 +215,8 @@ public final class ViewHistory {
         return known;
       }
       if (revisions == null || !revisions.position().equals(head.position())) {
-        revisions = new Revisions(subject, id, hash, head, rows, revisions);
+        var next = new Revisions(subject, id, hash, head, rows, revisions);
+        revisions = isCrowded() ? next.shortened() : next;
       }
       stateIndex = index;
 

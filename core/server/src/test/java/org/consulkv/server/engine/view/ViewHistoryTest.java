@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.HashMap;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -58,6 +59,22 @@ class ViewHistoryTest {
     test.put("app/b", "1");
 
     assertThat(read("app/").changesSince(first).orElseThrow().changed()).hasSize(1);
+  }
+
+  @Test
+  void forgetsOldChangesBeforeItForgetsASubject() {
+    var positions = new HashMap<String, Position>();
+    for (int round = 0; round < 100; round++) {
+      for (int subject = 0; subject < 8; subject++) {
+        String prefix = "app" + subject + "/";
+        test.put(prefix + "a", "" + round);
+        View<KvEntry> view = read(prefix);
+        Position before = positions.put(prefix, view.position());
+        if (before != null) {
+          assertThat(view.changesSince(before)).as(prefix + " in round " + round).isPresent();
+        }
+      }
+    }
   }
 
   @Test
