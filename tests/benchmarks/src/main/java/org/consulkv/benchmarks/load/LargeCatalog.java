@@ -4,34 +4,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
-/// A catalog with ten instances on each node. A fiftieth of the instances belong to the service
-/// [#LARGE], and the others to services of 98. Each node and each instance has a check. The nodes
-/// are external: they have no agents.
+/// A catalog with the service [#LARGE], and small services of about equal size. Each node and each
+/// instance has a check. The nodes are external: they have no agents.
 ///
 /// Instances are numbered from 0, those of the large service first.
-record LargeCatalog(int instances) {
+record LargeCatalog(int instances, int nodes, int largeInstances, int smallServices) {
   static final String LARGE = "large";
 
-  private static final int PER_NODE = 10;
-  private static final int PER_SMALL_SERVICE = 98;
   private static final int CONNECTIONS = 64;
 
-  LargeCatalog {
+  /// Has ten instances on each node. A fiftieth belong to the large service, and the others to
+  /// services of 98.
+  LargeCatalog(int instances) {
     if (instances < 1000 || instances % 1000 != 0) {
       throw new IllegalArgumentException("instances must be a multiple of 1000: " + instances);
     }
-  }
-
-  int nodes() {
-    return instances / PER_NODE;
-  }
-
-  int largeInstances() {
-    return instances / 50;
-  }
-
-  int smallServices() {
-    return (instances - largeInstances()) / PER_SMALL_SERVICE;
+    this(instances, instances / 10, instances / 50, instances / 100);
   }
 
   static String smallService(int number) {
@@ -39,13 +27,19 @@ record LargeCatalog(int instances) {
   }
 
   int firstInstanceOf(int smallService) {
-    return largeInstances() + smallService * PER_SMALL_SERVICE;
+    long before = (long) smallService * (instances - largeInstances);
+    return largeInstances + (int) Math.ceilDiv(before, smallServices);
+  }
+
+  /// Returns the number of the instance's small service, or -1 for the large one.
+  int smallServiceOf(int instance) {
+    return instance < largeInstances
+        ? -1
+        : (int) ((long) (instance - largeInstances) * smallServices / (instances - largeInstances));
   }
 
   String serviceOf(int instance) {
-    return instance < largeInstances()
-        ? LARGE
-        : smallService((instance - largeInstances()) / PER_SMALL_SERVICE);
+    return instance < largeInstances ? LARGE : smallService(smallServiceOf(instance));
   }
 
   /// Registers all nodes, and then all instances.
@@ -87,7 +81,7 @@ record LargeCatalog(int instances) {
             + "}");
   }
 
-  private static String address(int network, int number) {
+  static String address(int network, int number) {
     return network + "." + (number >> 16) + "." + (number >> 8 & 255) + "." + (number & 255);
   }
 

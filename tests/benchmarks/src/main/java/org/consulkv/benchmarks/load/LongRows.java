@@ -50,6 +50,9 @@ final class LongRows {
             Integer.getInteger("instances", 10_000), duration(Duration.ofSeconds(60))));
     rows.put("agentless-costs", new AgentlessCosts(Integer.getInteger("instances", 100_000)));
     rows.putAll(Storm.all());
+    rows.put(
+        "datacenter",
+        new Datacenter(Integer.getInteger("percent", 100), duration(Duration.ofSeconds(20))));
     rows.put("large-service-watchers", LargeWatchers.SERVICE);
     rows.put("large-folder-watchers", LargeWatchers.FOLDER);
     return rows;

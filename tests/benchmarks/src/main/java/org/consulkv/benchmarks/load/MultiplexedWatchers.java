@@ -1,17 +1,10 @@
 package org.consulkv.benchmarks.load;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /// Blocking queries or streams on HTTP/2 connections with 1,000 each, from one address to a server
 /// with the default limits. One write changes what all of them watch.
@@ -33,7 +26,7 @@ record MultiplexedWatchers(int watchers, boolean streams) implements Workload {
       }
     } finally {
       for (Multiplexed connection : connections) {
-        connection.socket.close();
+        connection.http.close();
       }
     }
   }
@@ -76,54 +69,29 @@ record MultiplexedWatchers(int watchers, boolean streams) implements Workload {
         server.residentBytes() / 1e6);
   }
 
-  /// A connection whose windows are wide enough for the whole measurement.
+  /// The watchers of one connection.
   private final class Multiplexed {
-    private static final int DATA = 0;
-    private static final int HEADERS = 1;
-    private static final int RST_STREAM = 3;
-    private static final int SETTINGS = 4;
-    private static final int PING = 6;
-    private static final int GOAWAY = 7;
-    private static final int WINDOW_UPDATE = 8;
-    private static final int END_STREAM = 1;
-    private static final int END_HEADERS = 4;
-
-    private final Socket socket = new Socket();
-    private final DataInputStream in;
-    private final DataOutputStream out;
+    private final Http2Connection http;
     private final int count;
-    private int nextId = 1;
     private int deliveries;
 
     Multiplexed(ServerProcess server, int count) throws IOException {
       this.count = count;
-      socket.connect(server.http());
-      socket.setSoTimeout(120_000);
-      socket.setTcpNoDelay(true);
-      in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
-      out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 16));
-      out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
-      write(SETTINGS, 0, 0, new byte[0]);
-      write(WINDOW_UPDATE, 0, 0, new byte[] {0x40, 0, 0, 0});
+      http = Http2Connection.plain(server.http());
     }
 
     /// Returns when the server has received the requests, and each stream has had its first event.
     void subscribe(long index) throws IOException {
-      for (int i = 0; i < count; i++, nextId += 2) {
-        var block = new ByteArrayOutputStream();
-        block.writeBytes(new byte[] {(byte) 0x82, (byte) 0x86}); // GET and http
-        field(block, ":authority", "127.0.0.1");
-        field(block, ":path", "/v1/kv/bench/?recurse&wait=600s&index=" + index);
-        field(block, "accept", streams ? "application/x-ndjson" : "application/json");
-        write(HEADERS, END_STREAM | END_HEADERS, nextId, block.toByteArray());
+      var headers = Map.of("accept", streams ? "application/x-ndjson" : "application/json");
+      for (int i = 0; i < count; i++) {
+        var _ = http.get("/v1/kv/bench/?recurse&wait=600s&index=" + index, headers);
       }
       if (streams) {
-        out.flush();
+        http.flush();
         awaitChange();
       }
-      write(PING, 0, 0, new byte[8]);
-      out.flush();
-      while (read() != PING) {
+      http.ping();
+      while (read() != Http2Connection.PING) {
         if (deliveries > 0) {
           throw new IOException("a request was answered before the change; is the heap too small?");
         }
@@ -139,35 +107,17 @@ record MultiplexedWatchers(int watchers, boolean streams) implements Workload {
 
     /// Reads a frame and returns its type.
     private int read() throws IOException {
-      int lengthAndType = in.readInt();
-      int type = lengthAndType & 0xff;
-      boolean ends = (in.readByte() & END_STREAM) != 0 && (type == DATA || type == HEADERS);
-      in.readInt();
-      byte[] payload = in.readNBytes(lengthAndType >>> 8);
-      String text = new String(payload, ISO_8859_1);
-      if (type == RST_STREAM || type == GOAWAY || (streams && ends)) {
-        throw new IOException("a watcher was ended by a frame of type " + type + ": " + text);
+      Http2Connection.Frame frame = http.read();
+      int type = frame.type();
+      if (type == Http2Connection.RST_STREAM
+          || type == Http2Connection.GOAWAY
+          || (streams && frame.ends())) {
+        throw new IOException("a watcher was ended by " + frame);
       }
-      if (streams ? type == DATA && text.endsWith("\n") : ends) {
+      if (streams ? type == Http2Connection.DATA && frame.payload().endsWith("\n") : frame.ends()) {
         deliveries++;
       }
       return type;
-    }
-
-    /// Writes a literal field whose name and value are shorter than 127 bytes (RFC 7541).
-    private static void field(ByteArrayOutputStream block, String name, String value) {
-      block.write(0);
-      for (String text : List.of(name, value)) {
-        block.write(text.length());
-        block.writeBytes(text.getBytes(ISO_8859_1));
-      }
-    }
-
-    private void write(int type, int flags, int streamId, byte[] payload) throws IOException {
-      out.writeInt(payload.length << 8 | type);
-      out.writeByte(flags);
-      out.writeInt(streamId);
-      out.write(payload);
     }
   }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// The CPU time and the context switches of a process up to one moment, according to Linux.
@@ -39,6 +40,14 @@ record ProcessUsage(long atNanos, long cpuNanos, Map<Path, Long> switches) {
         .flatMap(process -> process.info().totalCpuDuration())
         .orElseThrow(() -> new IOException("process " + pid + " has ended"))
         .toNanos();
+  }
+
+  /// Returns a size in the status of a process, such as `VmRSS:`; empty if the process has ended.
+  static OptionalLong statusBytes(long pid, String field) throws IOException {
+    return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+        .filter(line -> line.startsWith(field))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)
+        .findFirst();
   }
 
   double percentOfCoreSince(ProcessUsage earlier) {

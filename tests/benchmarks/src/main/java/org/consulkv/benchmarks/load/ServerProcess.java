@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -385,12 +386,11 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private long statusBytes(String field) throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"), UTF_8)) {
-      if (line.startsWith(field)) {
-        return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
-      }
+    OptionalLong bytes = ProcessUsage.statusBytes(pid(), field);
+    if (bytes.isEmpty()) {
+      throw new IOException("the agent has ended:\n" + log());
     }
-    throw new IOException("the agent has ended:\n" + log());
+    return bytes.getAsLong();
   }
 
   /// Fails with the log if the process has ended.

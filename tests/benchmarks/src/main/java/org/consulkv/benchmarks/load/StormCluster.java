@@ -68,6 +68,23 @@ final class StormCluster implements AutoCloseable {
     if (secure) {
       Security.createToken(servers.getFirst());
     }
+    awaitVoters();
+  }
+
+  /// Starts only the servers, with ACLs and TLS, and leaves all cores to every process.
+  ///
+  /// @param base fields of the configuration in JSON, each followed by a comma
+  void startOnAllCores(Path consul, String base) throws IOException {
+    servers.addAll(ThreeServers.start(consul, base + ServerProcess.ACL + tlsSettings()).all());
+    awaitVoters();
+  }
+
+  /// Returns the file with the certificate of the servers, which is its own authority.
+  Path certificateFile() {
+    return folder.resolve("cert.pem");
+  }
+
+  private void awaitVoters() throws IOException {
     // Consul promotes a server that joined late only after some seconds.
     long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
     while (find("\"Voter\": ?(true)", get("/v1/operator/raft/configuration", deadline)).size()
@@ -78,7 +95,7 @@ final class StormCluster implements AutoCloseable {
 
   private String tlsSettings() throws IOException {
     try {
-      Files.writeString(folder.resolve("cert.pem"), identity.certificatePem());
+      Files.writeString(certificateFile(), identity.certificatePem());
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot encode the certificate", e);
     }
