@@ -47,3 +47,18 @@ may_configure_server() {
 sets_server() {
   LC_ALL=C grep -ahvE -- '^[[:space:]]*(#|//)' "$@" | LC_ALL=C tr -d ' \t\r\n"' | LC_ALL=C grep -qiE 'server[=:][[]?true'
 }
+
+# Succeeds if Linux lets this process use at most one processor, by its affinity or by the quota of its container (cgroups v2).
+has_one_cpu() {
+  if [ -r /sys/fs/cgroup/cpu.max ] && read -r _quota _period </sys/fs/cgroup/cpu.max; then
+    [ "$_quota" = max ] || [ "$_quota" -gt "$_period" ] || return 0
+  fi
+  [ -r /proc/self/status ] || return 1
+  while read -r _field _value; do
+    case $_field$_value in
+      Cpus_allowed_list:*[,-]*) return 1 ;;
+      Cpus_allowed_list:*) return 0 ;;
+    esac
+  done </proc/self/status
+  return 1
+}

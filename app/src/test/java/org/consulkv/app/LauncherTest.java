@@ -189,6 +189,24 @@ class LauncherTest {
     assertThat(output.contains("AOTCache")).isEqualTo(version.startsWith("25"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, max, true", "0-3, max, false", "'0,2', 200000, false", "0-3, 100000, true"})
+  void aServerWithOneProcessorGetsItsOwnOptions(String cpus, String quota, boolean hasOne)
+      throws Exception {
+    String script =
+        """
+        fake_jdk /tmp/jdk 25; export JAVA_HOME=/tmp/jdk
+        mount -t tmpfs none /sys; mkdir -p /sys/fs/cgroup; echo "$quota 100000" >/sys/fs/cgroup/cpu.max
+        mount -t tmpfs none /proc; mkdir /proc/self; printf 'Cpus_allowed_list:\\t%s\\n' "$cpus" >/proc/self/status
+        app/src/dist/bin/consul agent -server
+        """;
+
+    String output = withBusyBox("cpus=" + cpus + " quota=" + quota + "\n" + CLONE + script);
+
+    assertThat(output).contains("server.options");
+    assertThat(output.contains("server-one-cpu.options")).isEqualTo(hasOne);
+  }
+
   @Test
   void programsInheritVariablesAndEndWithAKilledCommand() throws Exception {
     String script =

@@ -394,6 +394,11 @@ record ClusterNode(
     }
 
     @Override
+    public boolean isStarting() {
+      return server.replica().isUnconfirmed();
+    }
+
+    @Override
     public void onLeaderReady(Runnable listener) {
       server.onLeaderReady(listener);
     }

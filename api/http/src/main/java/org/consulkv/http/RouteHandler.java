@@ -114,11 +114,17 @@ final class RouteHandler implements RequestHandler {
     }
     RuntimeException overload = request.api().forwarder().refuseOnArrival(request);
     if (overload == null) {
-      request.serve();
-    } else if (audit.isEnabled()) {
-      refuse(overload);
+      request.api().forwarder().serveInTurn(request, this::refuseCheaply);
     } else {
-      request.sendError(overload);
+      refuseCheaply(overload);
+    }
+  }
+
+  private void refuseCheaply(RuntimeException reason) {
+    if (audit.isEnabled()) {
+      refuse(reason);
+    } else {
+      request.sendError(reason);
     }
   }
 

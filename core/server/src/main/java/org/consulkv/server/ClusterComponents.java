@@ -8,6 +8,7 @@ import org.consulkv.server.cluster.autopilot.Autopilot;
 import org.consulkv.server.cluster.autopilot.AutopilotConfigStore;
 import org.consulkv.server.cluster.autopilot.ReplicaComparison;
 import org.consulkv.server.cluster.condition.ForwarderMonitor;
+import org.consulkv.server.cluster.condition.RenewalGrace;
 import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
@@ -26,6 +27,7 @@ final class ClusterComponents {
   final ReplicaComparison replicas;
   final ServerConditions conditions;
   final ForwarderMonitor forwarders;
+  final RenewalGrace grace;
   final Autopilot autopilot;
   final ActivityMaintenance activity;
 
@@ -68,6 +70,13 @@ final class ClusterComponents {
             context.calls(),
             dependencies.resources().expiry(),
             clock);
+    grace =
+        new RenewalGrace(
+            () -> RenewalGrace.countHolders(store.snapshot()),
+            dependencies.resources().expiry(),
+            clock,
+            timers);
+    log.onLeaderReady(grace::leaderKnown);
     autopilot =
         new Autopilot(
             members,

@@ -81,7 +81,10 @@ public final class Server implements AutoCloseable {
     observeChanges(dependencies, keyValue.endedSessions, discovery.reconciler);
     cluster = new ClusterComponents(dependencies, engine, discovery.members);
     duties = leaderDuties(dependencies.timers());
-    store.observeRestores(duties::restored);
+    store.observeRestores(() -> {
+      cluster.grace.restored();
+      duties.restored();
+    });
   }
 
   private static void observeChanges(
@@ -108,6 +111,7 @@ public final class Server implements AutoCloseable {
         .add("acl_maintenance", security.maintenance::start, security.maintenance::stop)
         .add("acl_replication", security.replicator::start, security.replicator::stop)
         .add("forwarder_monitor", cluster.forwarders::start, cluster.forwarders::stop)
+        .addTimed("renewal_grace", cluster.grace::start, cluster.grace::stop)
         .addTimed("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
         .addTimed("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)

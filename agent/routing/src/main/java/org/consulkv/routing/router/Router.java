@@ -72,6 +72,7 @@ public final class Router implements AutoCloseable {
 
   private final AtomicLong writes = new AtomicLong();
   private volatile long unreachableUntilNanos;
+
   private Scheduled nextRebalance;
   private boolean closed;
 
@@ -180,6 +181,7 @@ public final class Router implements AutoCloseable {
   private void leaderReady() {
     Optional<InetSocketAddress> leader = leadership.leader();
     if (leader.isPresent() || leads()) {
+
       moveQueries(server -> !leader.equals(Optional.of(server)));
     }
     leaderWait.leaderReady();
@@ -319,7 +321,8 @@ public final class Router implements AutoCloseable {
   }
 
   /// Runs a step after a pause, which a new leader of this datacenter ends early. The pauses of
-  /// client agents grow with each round and with the cluster, because thousands may be waiting.
+  /// client agents grow with each round and with the cluster, because thousands may be waiting. So
+  /// do those of a server before its first leader, because each round takes time from its start.
   ///
   /// @param destination null for this agent
   /// @param earlier the number of the request's earlier pauses
@@ -328,7 +331,8 @@ public final class Router implements AutoCloseable {
       Duration pause = randomSource.around(config.pause(earlier));
       timers.after(pause.compareTo(limit) < 0 ? pause : limit, step);
     } else {
-      leaderWait.retry(isServer() ? Duration.ZERO : config.pause(earlier), limit, step);
+      boolean isEager = isServer() && !leadership.isStarting();
+      leaderWait.retry(isEager ? Duration.ZERO : config.pause(earlier), limit, step);
     }
   }
 
@@ -362,6 +366,11 @@ public final class Router implements AutoCloseable {
 
     /// The leader's address, if another agent is the leader and its address is known.
     Optional<InetSocketAddress> leader();
+
+    /// Whether this is a server whose state no leader has confirmed since its start.
+    default boolean isStarting() {
+      return false;
+    }
 
     /// As `ReplicatedLog.onLeaderReady`.
     default void onLeaderReady(Runnable listener) {}

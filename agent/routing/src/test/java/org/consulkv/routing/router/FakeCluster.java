@@ -55,6 +55,8 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   public boolean leads;
   int agents = 1;
   Runnable leaderReady = () -> {};
+  boolean isStarting;
+  int leaderLookups;
 
   RpcRateLimiter rateLimiter = RpcRateLimiter.NONE;
 
@@ -176,7 +178,13 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   }
 
   @Override
+  public boolean isStarting() {
+    return isStarting;
+  }
+
+  @Override
   public Optional<InetSocketAddress> leader() {
+    leaderLookups++;
     return leader.map(FakeCluster::address);
   }
 

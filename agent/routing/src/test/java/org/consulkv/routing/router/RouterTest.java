@@ -250,6 +250,20 @@ class RouterTest {
   }
 
   @Test
+  void aStartingServerLooksForALeaderLessOften() {
+    cluster.isStarting = true;
+    cluster.server("s2", "dc1");
+    CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);
+    cluster.time.advance(Duration.ofSeconds(3));
+    int before = cluster.leaderLookups;
+
+    cluster.time.advance(Duration.ofSeconds(1));
+
+    assertThat(answer).isNotDone();
+    assertThat(cluster.leaderLookups - before).isBetween(1, 15);
+  }
+
+  @Test
   void continuesHeldRequestsAsSoonAsALeaderIsReady() {
     cluster.server("s2", "dc1");
     CompletableFuture<Bytes> answer = FakeRequest.write().toLeader(router);

@@ -83,6 +83,9 @@ public final class RequestForwarder implements Forwarder {
   private final StreamingForwarder streams;
   private final RetryableWrites retryable;
 
+  /// Null on a client agent.
+  private final @Nullable StartupReads startup;
+
   /// The answers to blocking queries that wait on any server of a datacenter, with its name.
   private final OpenCalls<String> waiting = new OpenCalls<>();
 
@@ -102,6 +105,7 @@ public final class RequestForwarder implements Forwarder {
     positions = agent.cluster().positions();
     retryable = agent.cluster().retryableWrites();
     streams = new StreamingForwarder(timers, positions, mayBlock);
+    startup = agent.server().map(it -> new StartupReads(agent, it.replica(), waits)).orElse(null);
     agent.cluster().timelines().onChange(this::timelineChanged);
   }
 
@@ -158,6 +162,15 @@ public final class RequestForwarder implements Forwarder {
       request.api().gateway().countRefusal(caller, isWrite);
     }
     return refusal;
+  }
+
+  @Override
+  public void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
+    if (startup == null) {
+      request.serve();
+    } else {
+      startup.serveInTurn(request, refuse);
+    }
   }
 
   /// The queue that a request will most likely reach on this agent.

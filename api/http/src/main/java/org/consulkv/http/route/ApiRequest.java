@@ -77,6 +77,8 @@ public final class ApiRequest implements Admission {
   private String warning = "";
   private boolean abandoned;
   private volatile boolean hasChanged;
+
+  private volatile boolean isAnswered;
   private Duration delay = Duration.ZERO;
 
   /// Null until the request is passed to the gateway.
@@ -425,10 +427,7 @@ public final class ApiRequest implements Admission {
   }
 
   private Route.Method required() {
-    if (method == null) {
-      throw new IllegalStateException("the route does not have this method");
-    }
-    return method;
+    return Objects.requireNonNull(method, "the route does not have this method");
   }
 
   public Guard guard() {
@@ -462,10 +461,7 @@ public final class ApiRequest implements Admission {
   }
 
   public Exchange exchange() {
-    if (exchange == null) {
-      throw new IllegalStateException("the request has not arrived yet");
-    }
-    return exchange;
+    return Objects.requireNonNull(exchange, "the request has not arrived yet");
   }
 
   /// The reads of a stream belong to the event of its request.
@@ -655,6 +651,7 @@ public final class ApiRequest implements Admission {
     if (!ignoredParameters.isEmpty()) {
       reply.header(Headers.IGNORED_PARAMETERS, String.join(", ", ignoredParameters));
     }
+    isAnswered = true;
     exchange().send((isReplayed ? reply.asReplay() : reply).reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(api.clock().nanos() - startNanos, reply.status());
@@ -752,5 +749,10 @@ public final class ApiRequest implements Admission {
     } catch (RuntimeException e) {
       fail(e);
     }
+  }
+
+  /// Whether [#send] has sent a response. Any thread.
+  public boolean isAnswered() {
+    return isAnswered;
   }
 }

@@ -16,6 +16,12 @@ public interface Forwarder {
   /// null. In a storm that is most requests, so they skip all later steps.
   @Nullable RuntimeException refuseOnArrival(ApiRequest request);
 
+  /// Calls [ApiRequest#serve]: at once, unless many reads are waiting for the first leader of a
+  /// server that is starting.
+  ///
+  /// @param refuse receives the error instead, if the request cannot wait any longer
+  void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse);
+
   /// As [RetryableWrites#begin].
   CompletableFuture<@Nullable WriteAttempt> beginWrite();
 

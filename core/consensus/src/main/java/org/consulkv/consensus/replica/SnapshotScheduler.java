@@ -2,6 +2,7 @@ package org.consulkv.consensus.replica;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The thresholds grow with the size of the snapshot. Otherwise steady writes would rewrite a large
 /// state every few seconds. But replaying a byte of the log takes several times as long as loading
-/// one of a snapshot, so lower thresholds apply while snapshots take little of the time.
+/// one of a snapshot, so lower thresholds apply while snapshots take little of the time. For a
+/// small state they keep the log that a restart replays at a few megabytes.
 ///
 /// Threading: thread-safe; volatile fields are written on `writer`, except where noted.
 public final class SnapshotScheduler<R> {
@@ -46,7 +48,15 @@ public final class SnapshotScheduler<R> {
   /// Upper bound of the time until a changed interval takes effect.
   private static final long CHECK_INTERVAL_SECONDS = 5;
 
+  /// The time between two checks while commands are being applied.
+  private static final long BUSY_CHECK_SECONDS = 1;
+
   private static final long MIN_BYTES_BETWEEN_SNAPSHOTS = 64L << 20;
+
+  /// The same for the lower thresholds, if the last snapshot has ended [#MIN_EARLY_PAUSE] ago.
+  private static final long MIN_EARLY_BYTES = 2L << 20;
+
+  private static final Duration MIN_EARLY_PAUSE = Duration.ofSeconds(2);
 
   /// `raft_snapshot_threshold` applies to a snapshot of up to this size, and grows with larger
   /// ones.
@@ -72,6 +82,9 @@ public final class SnapshotScheduler<R> {
   private volatile long commandsInNewest;
   private volatile long bytesInNewest;
   private volatile long newestBytes;
+
+  /// Written by the thread that schedules checks.
+  private volatile long commandsAtCheck;
 
   /// When writing or loading the last snapshot ended, and how long it took.
   private volatile long endedNanos = System.nanoTime();
@@ -122,6 +135,15 @@ public final class SnapshotScheduler<R> {
     return pauseNanos / EARLY_PAUSE_FACTOR >= tookNanos
         ? snapshotBytes / EARLY_DIVISOR
         : snapshotBytes;
+  }
+
+  /// The bytes of commands after which a snapshot is due now. The parameters are those of
+  /// [#countedBytes(long, long, long)].
+  static long dueBytes(long snapshotBytes, long tookNanos, long pauseNanos) {
+    long counted = countedBytes(snapshotBytes, tookNanos, pauseNanos);
+    return pauseNanos / EARLY_PAUSE_FACTOR >= tookNanos && pauseNanos >= MIN_EARLY_PAUSE.toNanos()
+        ? Math.max(MIN_EARLY_BYTES, counted / 2)
+        : bytesBetweenSnapshots(counted);
   }
 
   private long countedBytes() {
@@ -214,7 +236,9 @@ public final class SnapshotScheduler<R> {
     if (!attempted && isLogLarge()) {
       takeIfDue();
     }
-    long step = Math.min(left, CHECK_INTERVAL_SECONDS);
+    boolean isBusy = replica.commands() != commandsAtCheck;
+    commandsAtCheck = replica.commands();
+    long step = Math.min(left, isBusy ? BUSY_CHECK_SECONDS : CHECK_INTERVAL_SECONDS);
     var _ =
         thread.schedule(
             AsyncErrors.reporting(() -> scheduleCheck(thread, waitedSeconds + step)),
@@ -243,7 +267,8 @@ public final class SnapshotScheduler<R> {
 
   private boolean isLogLarge() {
     long written = replica.bytes().total() - bytesInNewest;
-    return written - replica.stagedBytes() >= bytesBetweenSnapshots(countedBytes());
+    return written - replica.stagedBytes()
+        >= dueBytes(newestBytes, tookNanos, System.nanoTime() - endedNanos);
   }
 
   public CompletableFuture<Void> take() {

@@ -138,7 +138,7 @@ class SnapshotSchedulerTest {
             RaftObserver.NONE);
     replica.bytes().add(0, 100 << 20);
 
-    machine.stagedBytes(90 << 20);
+    machine.stagedBytes(99 << 20);
     assertThat(scheduler.isDue()).isFalse();
 
     machine.stagedBytes(0);
@@ -165,6 +165,16 @@ class SnapshotSchedulerTest {
 
     assertThat(SnapshotScheduler.bytesBetweenSnapshots(soon)).isEqualTo(bytes / 2);
     assertThat(SnapshotScheduler.bytesBetweenSnapshots(later)).isEqualTo(bytes / 8);
+  }
+
+  @Test
+  void keepsTheLogOfASmallStateShortWhileSnapshotsTakeLittleOfTheTime() {
+    long bytes = 12 << 20;
+    long second = SECONDS.toNanos(1);
+
+    assertThat(SnapshotScheduler.dueBytes(bytes, second, 10 * second)).isEqualTo(2 << 20);
+    assertThat(SnapshotScheduler.dueBytes(bytes, second, 9 * second)).isEqualTo(64 << 20);
+    assertThat(SnapshotScheduler.dueBytes(bytes, 0, second)).isEqualTo(64 << 20);
   }
 
   @Test

@@ -53,6 +53,8 @@ final class LongRows {
     rows.put(
         "datacenter",
         new Datacenter(Integer.getInteger("percent", 100), duration(Duration.ofSeconds(20))));
+    rows.put("cold-start", ColdStart.WATCHERS);
+    rows.put("cold-start-heartbeats", ColdStart.HEARTBEATS);
     rows.put("large-service-watchers", LargeWatchers.SERVICE);
     rows.put("large-folder-watchers", LargeWatchers.FOLDER);
     return rows;

@@ -99,6 +99,11 @@ final class Requests {
     return ByteBuffer.wrap(text("PUT", path, body).getBytes(ISO_8859_1));
   }
 
+  /// As [#putOnce], for a read.
+  static ByteBuffer getOnce(String path) {
+    return ByteBuffer.wrap(text("GET", path, "").getBytes(ISO_8859_1));
+  }
+
   static ByteBuffer bytes(String text) {
     byte[] bytes = text.getBytes(ISO_8859_1);
     return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();

@@ -292,6 +292,15 @@ final class ServerProcess implements AutoCloseable {
     process = start(consul, arguments, folder);
   }
 
+  /// As [#restart], on other cores than this process. It needs `taskset`.
+  ///
+  /// @param cores a bit for each
+  void restartOn(long cores) throws IOException {
+    var pinned = new ArrayList<>(List.of(Long.toHexString(cores), consul.toString()));
+    pinned.addAll(arguments);
+    process = start(Path.of("taskset"), pinned, folder);
+  }
+
   /// CPU time of all threads so far, in seconds.
   double cpuSeconds() throws IOException {
     return ProcessUsage.cpuNanos(pid()) / 1e9;

@@ -146,6 +146,18 @@ final class StormCluster implements AutoCloseable {
     return Programs.run(folder, command);
   }
 
+  /// Starts the servers again after they were killed, on their core.
+  ///
+  /// @return when the first was started, as [System#nanoTime]
+  long restartServers() throws IOException {
+    long core = Long.lowestOneBit(cores);
+    long startNanos = System.nanoTime();
+    for (ServerProcess server : servers) {
+      server.restartOn(core);
+    }
+    return startNanos;
+  }
+
   ThreeServers servers() {
     return new ThreeServers(servers);
   }

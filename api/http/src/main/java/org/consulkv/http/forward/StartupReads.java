@@ -1,0 +1,143 @@
+package org.consulkv.http.forward;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.http.forward.StartupQueue.Outcome;
+import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.RequestBudget;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.runtime.Agent;
+import org.consulkv.server.discovery.query.Datacenters;
+import org.consulkv.server.engine.blocking.WaitTimes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.OverloadException;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.operation.Placement;
+
+/// Passes the reads of a server's own clients through the [StartupQueue] until a leader has
+/// confirmed its state.
+///
+/// Threading: thread-safe; a request stays on its event loop.
+final class StartupReads {
+  /// A blocking query expects to wait, and would be back at once if it were refused. So it may wait
+  /// for this long, if that is within its own time.
+  private static final Duration MAX_BLOCKING_WAIT = Duration.ofMinutes(1);
+
+  private final Agent agent;
+  private final ReplicaStatus replica;
+  private final WaitTimes waits;
+  private final Duration holdTimeout;
+  private final StartupQueue queue;
+
+  private volatile boolean wasConfirmed;
+
+  StartupReads(Agent agent, ReplicaStatus replica, WaitTimes waits) {
+    this.agent = agent;
+    this.replica = replica;
+    this.waits = waits;
+    holdTimeout = agent.config().raft().rpcHoldTimeout();
+    queue =
+        new StartupQueue(this::probe, agent.resources().openRequests(), agent.router().timers());
+  }
+
+  /// An error that is no outage is an answer too, and the reads may get another one.
+  private CompletableFuture<Boolean> probe() {
+    return agent
+        .cluster()
+        .execute(new Datacenters(), CallOptions.of("", QueryOptions.DEFAULT))
+        .handle((_, failure) -> failure == null || !lacksLeader(failure));
+  }
+
+  private static boolean lacksLeader(Throwable failure) {
+    return RpcErrors.isOutage(failure) || LogErrors.isNoLeader(failure);
+  }
+
+  /// As [Forwarder#serveInTurn].
+  void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
+    if (queue.isOpen() || !needsLeader(request) || queue.tryPass(() -> hasEnded(request))) {
+      request.serve();
+      return;
+    }
+    boolean blocks = !request.query().first("index").isEmpty();
+    Exchange exchange = request.exchange();
+    CompletableFuture<Outcome> outcome =
+        queue.await(
+            RequestBudget.knownCallerId(request),
+            request.target().length(),
+            blocks ? blockingLimit(request) : holdTimeout,
+            exchange.loop());
+    exchange.setPending(new Waiting(outcome, blocks));
+    AsyncErrors.whenDone(
+        outcome,
+        (ending, cancelled) -> {
+          if (cancelled == null) {
+            exchange.loop().execute(() -> resume(request, ending, refuse));
+          }
+        });
+  }
+
+  private void resume(ApiRequest request, Outcome outcome, Consumer<RuntimeException> refuse) {
+    if (outcome == Outcome.NO_ROOM) {
+      refuse.accept(OverloadException.REFUSAL.of(false));
+    } else if (outcome == Outcome.TIMED_OUT && !queue.hasLeader() && needsLeader(request)) {
+      refuse.accept(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
+    } else {
+      request.follow(CompletableFuture.completedFuture(outcome), _ -> request.serve());
+    }
+  }
+
+  private boolean needsLeader(ApiRequest request) {
+    return !request.isWrite()
+        && isStarting()
+        && !request.exchange().isForwarded()
+        && request.placement() == Placement.HEALTHY_SERVER
+        && (request.datacenter().isEmpty() || !agent.router().isRemote(request.datacenter()))
+        && (request.isLinearizableRead() || !replica.hasValidState());
+  }
+
+  private boolean isStarting() {
+    if (!wasConfirmed && !replica.isUnconfirmed()) {
+      wasConfirmed = true;
+    }
+    return !wasConfirmed;
+  }
+
+  private boolean hasEnded(ApiRequest request) {
+    return request.isAnswered()
+        || agent.clock().nanos() - request.startNanos() > holdTimeout.toNanos();
+  }
+
+  private Duration blockingLimit(ApiRequest request) {
+    try {
+      Duration wait = waits.effective(ReadOptions.of(request.query()).maxWait());
+      return Collections.max(
+          List.of(holdTimeout, Collections.min(List.of(wait, MAX_BLOCKING_WAIT))));
+    } catch (ApiException malformed) {
+      return holdTimeout; // the endpoint reports it
+    }
+  }
+
+  private record Waiting(CompletableFuture<Outcome> outcome, boolean isForChange)
+      implements PendingResponse {
+    @Override
+    public void onClientDisconnected() {
+      outcome.cancel(false);
+    }
+
+    @Override
+    public void answerNow() {
+      outcome.complete(Outcome.TIMED_OUT);
+    }
+  }
+}
