@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
@@ -140,6 +143,32 @@ class ServerWithoutDataTest {
         Await.until(() -> empty.get("/v1/kv/a?stale&raw").equals("200 1"));
         assertThat(lookUp(empty, "web")).containsExactly("10.0.0.1");
       }
+    }
+  }
+
+  @Test
+  void passesManyWaitingStaleReadsToASurvivorOfAnOutage() throws IOException {
+    String settings = "server = true bootstrap_expect = 2 ";
+    try (var first = agent("first", settings);
+        var second = agent("second", settings + joining(first));
+        var empty = emptyServer("performance { rpc_hold_timeout = \"20s\" }")) {
+      Await.until(() -> second.put("/v1/kv/a", "1").equals("200 true"));
+      Await.until(() -> second.get("/v1/kv/a?raw").equals("200 1"));
+      first.stop();
+      Await.until(() -> second.get("/v1/kv/a").startsWith("500"));
+      Account waiting = empty.agent.resources().openRequests();
+      long idleBytes = waiting.usedBytes();
+      List<CompletableFuture<String>> reads =
+          Stream.generate(() ->
+                  CompletableFuture.supplyAsync(
+                      () -> empty.get("/v1/kv/a?stale&raw"), Thread::startVirtualThread))
+              .limit(20)
+              .toList();
+      Await.until(() -> waiting.usedBytes() >= idleBytes + 10 * FairQueue.WAITER_BYTES);
+
+      empty.agent.join("127.0.0.1:" + second.lanPort, false);
+
+      assertThat(reads).extracting(CompletableFuture::join).containsOnly("200 1");
     }
   }
 

@@ -75,7 +75,8 @@ final class StartupQueue {
   /// Compared by the identity of its future.
   private record Waiter(CompletableFuture<Outcome> outcome, Executor loop) {}
 
-  /// @param probe completes with whether a leader has answered
+  /// @param probe completes with whether a leader has answered. For stale reads, any server with a
+  ///   state takes the place of the leader
   StartupQueue(Supplier<CompletableFuture<Boolean>> probe, Account memory, Timers timers) {
     this.probe = probe;
     this.memory = memory;

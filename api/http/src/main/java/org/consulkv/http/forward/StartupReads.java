@@ -15,7 +15,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.runtime.Agent;
-import org.consulkv.server.discovery.query.Datacenters;
+import org.consulkv.server.cluster.upgrade.CurrentVersion;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -24,9 +24,13 @@ import org.consulkv.server.engine.error.OverloadException;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Placement;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the reads of a server's own clients through the [StartupQueue] until a leader has
 /// confirmed its state.
+///
+/// Reads that may be stale have a queue of their own, because they need no leader. It opens as soon
+/// as this server or another one has a state to answer from.
 ///
 /// Threading: thread-safe; a request stays on its event loop.
 final class StartupReads {
@@ -38,7 +42,8 @@ final class StartupReads {
   private final ReplicaStatus replica;
   private final WaitTimes waits;
   private final Duration holdTimeout;
-  private final StartupQueue queue;
+  private final StartupQueue linearizable;
+  private final StartupQueue stale;
 
   private volatile boolean wasConfirmed;
 
@@ -47,15 +52,20 @@ final class StartupReads {
     this.replica = replica;
     this.waits = waits;
     holdTimeout = agent.config().raft().rpcHoldTimeout();
-    queue =
-        new StartupQueue(this::probe, agent.resources().openRequests(), agent.router().timers());
+    linearizable = newQueue(QueryOptions.DEFAULT);
+    stale = newQueue(QueryOptions.STALE);
+  }
+
+  private StartupQueue newQueue(QueryOptions options) {
+    return new StartupQueue(
+        () -> probe(options), agent.resources().openRequests(), agent.router().timers());
   }
 
   /// An error that is no outage is an answer too, and the reads may get another one.
-  private CompletableFuture<Boolean> probe() {
+  private CompletableFuture<Boolean> probe(QueryOptions options) {
     return agent
         .cluster()
-        .execute(new Datacenters(), CallOptions.of("", QueryOptions.DEFAULT))
+        .read(new CurrentVersion(), CallOptions.of("", options))
         .handle((_, failure) -> failure == null || !lacksLeader(failure));
   }
 
@@ -65,7 +75,8 @@ final class StartupReads {
 
   /// As [Forwarder#serveInTurn].
   void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
-    if (queue.isOpen() || !needsLeader(request) || queue.tryPass(() -> hasEnded(request))) {
+    StartupQueue queue = queueOf(request);
+    if (queue == null || queue.isOpen() || queue.tryPass(() -> hasEnded(request))) {
       request.serve();
       return;
     }
@@ -90,20 +101,31 @@ final class StartupReads {
   private void resume(ApiRequest request, Outcome outcome, Consumer<RuntimeException> refuse) {
     if (outcome == Outcome.NO_ROOM) {
       refuse.accept(OverloadException.REFUSAL.of(false));
-    } else if (outcome == Outcome.TIMED_OUT && !queue.hasLeader() && needsLeader(request)) {
+    } else if (outcome == Outcome.TIMED_OUT && isUnanswerable(request)) {
       refuse.accept(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
     } else {
       request.follow(CompletableFuture.completedFuture(outcome), _ -> request.serve());
     }
   }
 
-  private boolean needsLeader(ApiRequest request) {
-    return !request.isWrite()
-        && isStarting()
-        && !request.exchange().isForwarded()
-        && request.placement() == Placement.HEALTHY_SERVER
-        && (request.datacenter().isEmpty() || !agent.router().isRemote(request.datacenter()))
-        && (request.isLinearizableRead() || !replica.hasValidState());
+  private boolean isUnanswerable(ApiRequest request) {
+    StartupQueue queue = queueOf(request);
+    return queue != null && !queue.hasLeader();
+  }
+
+  /// Returns null unless the request is a read that depends on another server because of the start.
+  private @Nullable StartupQueue queueOf(ApiRequest request) {
+    if (request.isWrite()
+        || !isStarting()
+        || request.exchange().isForwarded()
+        || request.placement() != Placement.HEALTHY_SERVER
+        || (!request.datacenter().isEmpty() && agent.router().isRemote(request.datacenter()))) {
+      return null;
+    }
+    if (request.isLinearizableRead()) {
+      return linearizable;
+    }
+    return replica.hasValidState() ? null : stale;
   }
 
   private boolean isStarting() {

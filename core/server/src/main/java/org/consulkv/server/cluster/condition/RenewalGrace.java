@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// a client that backs off. So the leader reports the first seconds as missed time, in proportion
 /// to the number of sessions, checks and expiring keys. A few hundred get no extra time.
 ///
-/// The period begins when this server first knows a leader. So it covers a second election, and is
-/// long over when a running cluster elects this server.
+/// The period begins when this server first knows a leader. So it covers a second election. A
+/// running cluster that elects this server soon after its restart gets the rest of the period too.
 ///
 /// Threading: thread-safe.
 public final class RenewalGrace {
