@@ -195,7 +195,7 @@ final class AgentProgram {
 
   /// Runs the configured watches and automatic reloads until the agent stops.
   private static int watch(RunningAgent agent, AutoReload autoReload, AgentShutdown shutdown) {
-    try (AgentWatches watches = new AgentWatches();
+    try (AgentWatches watches = new AgentWatches(agent);
         autoReload) {
       agent.onReload(watches::prepare);
       watches.prepare(agent.config()).run();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.function.Function;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.Pipes;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.alert.SharedWatch;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
@@ -35,6 +38,12 @@ import org.consulkv.config.api.WatchConfig;
 import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.runtime.RunningAgent;
+import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
+import org.consulkv.runtime.diagnostics.WatchProbe;
+import org.consulkv.telemetry.metrics.GaugeMetric;
+import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,10 +56,61 @@ import org.slf4j.LoggerFactory;
 final class AgentWatches implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
+  /// A program that hangs would keep the lock of a shared watch, and stop all alerts.
+  private static final Duration SHARED_SCRIPT_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final int MAX_LABEL_CHARS = 200;
+
   /// The watches that a reload starts again: those of all types but `activity`.
   private final List<Thread> running = new ArrayList<>();
 
   private final List<ActivityWatch> activityWatches = new ArrayList<>();
+
+  /// Each list is replaced as a whole, because metrics and `consul doctor` read it without the
+  /// lock.
+  private volatile List<RunningSharedWatch> sharedWatches = List.of();
+
+  private volatile List<WatchProbe.Watch> unsharedWatches = List.of();
+
+  private final RunningAgent agent;
+
+  AgentWatches(RunningAgent agent) {
+    this.agent = agent;
+    agent.watchProbe().monitor(this::describe);
+    agent.metrics().gauges(this::measure);
+  }
+
+  private List<WatchProbe.Watch> describe() {
+    List<WatchProbe.Watch> all = new ArrayList<>();
+    for (RunningSharedWatch watch : sharedWatches) {
+      SharedWatch.Status status = watch.status();
+      var delivery =
+          new AlertDelivery(
+              status.sender(),
+              status.lag(watch.now()).toMillis(),
+              status.lastError(),
+              status.errorTime(),
+              status.isFailing());
+      all.add(
+          new WatchProbe.Watch(watch.config.sharing().name(), watch.config, watch.token, delivery));
+    }
+    all.addAll(unsharedWatches);
+    return all;
+  }
+
+  private void measure(Metrics.GaugeValues gauges) {
+    for (RunningSharedWatch watch : sharedWatches) {
+      SharedWatch.Status status = watch.status();
+      String name = watch.config.sharing().name();
+      gauges.add(GaugeMetric.WATCH_SENDER, status.isSender() ? 1 : 0, name);
+      gauges.add(GaugeMetric.WATCH_LAG, (double) status.lag(watch.now()).toSeconds(), name);
+      gauges.add(
+          GaugeMetric.WATCH_FAILING,
+          status.isFailing() ? 1 : 0,
+          name,
+          Quoting.abbreviate(status.lastError(), MAX_LABEL_CHARS));
+    }
+  }
 
   /// Reads the token files of a configuration's watches.
   ///
@@ -87,16 +147,77 @@ final class AgentWatches implements AutoCloseable {
     }
     stopRestartable();
     List<WatchConfig> ofActivity = new ArrayList<>();
+    List<WatchConfig> shared = new ArrayList<>();
+    List<WatchProbe.Watch> described = new ArrayList<>();
     Function<WatchConfig, Client> clients =
         watch -> client(watch, Objects.requireNonNull(tokens.get(watch)), address.get(), config);
     for (WatchConfig watch : config.watches()) {
-      if (watch.type().equals(ActivityWatcher.TYPE)) {
+      String token = Objects.requireNonNull(tokens.get(watch));
+      if (watch.isShared()) {
+        shared.add(watch);
+      } else if (watch.type().equals(ActivityWatcher.TYPE)) {
         ofActivity.add(watch);
+        described.add(
+            new WatchProbe.Watch(
+                "watches[" + config.watches().indexOf(watch) + "]", watch, token, null));
       } else {
         running.add(start(watch, () -> run(watch, clients.apply(watch), config)));
       }
     }
     replaceActivityWatches(ofActivity, clients);
+    unsharedWatches = List.copyOf(described);
+    replaceSharedWatches(shared, tokens, clients);
+  }
+
+  /// An unchanged watch keeps running. A changed one starts again from the position in the store.
+  private void replaceSharedWatches(
+      List<WatchConfig> watches,
+      Map<WatchConfig, String> tokens,
+      Function<WatchConfig, Client> clients) {
+    List<RunningSharedWatch> next = new ArrayList<>();
+    for (RunningSharedWatch former : sharedWatches) {
+      if (former.token.equals(tokens.get(former.config))) {
+        next.add(former);
+      } else {
+        former.close();
+      }
+    }
+    for (WatchConfig watch : watches) {
+      if (next.stream().noneMatch(it -> it.config.equals(watch))) {
+        startShared(watch, Objects.requireNonNull(tokens.get(watch)), clients.apply(watch))
+            .ifPresent(next::add);
+      }
+    }
+    sharedWatches = List.copyOf(next);
+  }
+
+  private Optional<RunningSharedWatch> startShared(WatchConfig watch, String token, Client client) {
+    try {
+      var started =
+          new RunningSharedWatch(
+              agent,
+              watch,
+              token,
+              client,
+              ActivityWatcher.query(spec(watch)),
+              errors -> handler(watch, errors::accept));
+      started.start();
+      AsyncErrors.report(
+          agent
+              .watchProbe()
+              .readsNothing(watch, token)
+              .thenAccept(readsNothing -> {
+                if (readsNothing) {
+                  started.warn(
+                      "a shared watch will send no alerts",
+                      "its token may not read what it should report");
+                }
+              }));
+      return Optional.of(started);
+    } catch (ClientError e) {
+      logInvalidHandler(e);
+      return Optional.empty();
+    }
   }
 
   /// Continues each watch whose selection has not changed, so that a reload neither loses nor
@@ -127,7 +248,11 @@ final class AgentWatches implements AutoCloseable {
   private void keep(WatchConfig watch, Client client, @Nullable ActivityWatch former) {
     ActivityWatcher.Ends ends;
     try {
-      ends = new ActivityWatcher.Ends(client, handler(watch));
+      ends =
+          new ActivityWatcher.Ends(
+              client,
+              handler(watch),
+              watch.handler() instanceof Handler.Http http && http.forChat());
     } catch (ClientError e) {
       logInvalidHandler(e);
       if (former != null) {
@@ -239,17 +364,22 @@ final class AgentWatches implements AutoCloseable {
   }
 
   private static WatchHandler handler(WatchConfig watch) {
+    return handler(watch, LOG::warn);
+  }
+
+  private static WatchHandler handler(WatchConfig watch, Watcher.ErrorOutput errors) {
     return switch (watch.handler()) {
       case Handler.Script script ->
           ScriptHandler.detached(
-              script.command(),
-              System.getenv(),
-              LOG::warn,
-              output ->
-                  LOG.atDebug()
-                      .addKeyValue("watch_type", watch.type())
-                      .addKeyValue("output", output)
-                      .log("watch handler output"));
+                  script.command(),
+                  System.getenv(),
+                  errors,
+                  output ->
+                      LOG.atDebug()
+                          .addKeyValue("watch_type", watch.type())
+                          .addKeyValue("output", output)
+                          .log("watch handler output"))
+              .within(watch.isShared() ? SHARED_SCRIPT_TIMEOUT : Duration.ZERO);
       case Handler.Http http ->
           new HttpHandler(
               http.path(),
@@ -257,7 +387,7 @@ final class AgentWatches implements AutoCloseable {
               http.headers(),
               !http.tlsSkipVerify(),
               http.timeout(),
-              LOG::warn);
+              errors);
     };
   }
 
@@ -285,6 +415,9 @@ final class AgentWatches implements AutoCloseable {
     stopRestartable();
     activityWatches.forEach(it -> it.thread.interrupt());
     activityWatches.clear();
+    unsharedWatches = List.of();
+    sharedWatches.forEach(RunningSharedWatch::close);
+    sharedWatches = List.of();
   }
 
   private void stopRestartable() {

@@ -41,7 +41,6 @@ import org.consulkv.routing.tls.AutoEncryptHandler;
 import org.consulkv.routing.tls.NodeClaims;
 import org.consulkv.runtime.diagnostics.CertificateProbe;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
-import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
 import org.consulkv.runtime.diagnostics.ForeignMembers;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
@@ -315,7 +314,7 @@ record ClusterNode(
   }
 
   /// Assembles the probes of this agent. A server also offers them to other agents.
-  Diagnostics startDiagnostics(
+  DiagnosticsCollector startDiagnostics(
       Supplier<AgentConfig> config,
       ClusterMembership cluster,
       Supplier<List<MonitoredCertificate>> certificates,

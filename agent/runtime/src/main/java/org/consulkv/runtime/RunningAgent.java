@@ -48,9 +48,11 @@ import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.routing.tls.NodeClaims;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
+import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.diagnostics.OverloadMonitor;
 import org.consulkv.runtime.diagnostics.OverloadRows;
+import org.consulkv.runtime.diagnostics.WatchProbe;
 import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.self.AgentSelfBuilder;
@@ -85,7 +87,7 @@ public final class RunningAgent implements Agent {
   private final ClusterMembership cluster;
   private final UserEvents events;
   private final DatacenterKeyrings keyrings;
-  private final Diagnostics diagnostics;
+  private final DiagnosticsCollector diagnostics;
   private final ClusterLoad load;
   private final PeriodicTask overloadSampling;
 
@@ -523,6 +525,11 @@ public final class RunningAgent implements Agent {
   /// Like [#reload], but refuses to turn off the verification of certificates.
   public synchronized void reloadAutomatically() {
     loaded = configReload.reload(loaded, true);
+  }
+
+  /// The part of the [#diagnostics] to which the process reports its configured watches.
+  public WatchProbe watchProbe() {
+    return diagnostics.watches();
   }
 
   /// Compares the local services with the catalog now, and not at the next interval.

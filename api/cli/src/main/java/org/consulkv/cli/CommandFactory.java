@@ -14,6 +14,8 @@ import org.consulkv.cli.agent.Reload;
 import org.consulkv.cli.agent.Restart;
 import org.consulkv.cli.agent.Validate;
 import org.consulkv.cli.agent.Version;
+import org.consulkv.cli.alert.AlertSetup;
+import org.consulkv.cli.alert.SendTestAlert;
 import org.consulkv.cli.catalog.CatalogDatacenters;
 import org.consulkv.cli.catalog.CatalogNodes;
 import org.consulkv.cli.catalog.CatalogService;
@@ -118,6 +120,8 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "operator raft recover" -> new RaftRecover(agent.stoppedServer());
       case "operator raft remove-peer" -> new RaftRemovePeer();
       case "operator raft transfer-leader" -> new RaftTransferLeader();
+      case "alert setup" -> new AlertSetup();
+      case "alert test" -> new SendTestAlert();
       case "reload" -> new Reload();
       case "restart" -> new Restart();
       case "snapshot decode" -> new SnapshotDecode(agent.stateReader());

@@ -40,6 +40,8 @@ final class CommandTable {
           "acl translate-rules",
           "activity",
           "agent",
+          "alert setup",
+          "alert test",
           "catalog datacenters",
           "catalog nodes",
           "catalog service",

@@ -118,6 +118,7 @@ final class HelpPages {
       case "acl role" -> "Manages roles, which bundle policies and identities";
       case "acl templated-policy" -> "Shows the built-in templates for common policies";
       case "acl token" -> "Manages tokens, which authorize requests";
+      case "alert" -> "Sets up and tests alerts that survive a server";
       case "catalog" -> "Lists datacenters, nodes and services";
       case "completion" -> "Sets up tab completion for bash and zsh";
 

@@ -27,6 +27,7 @@ import org.consulkv.simulator.workload.discovery.NodeChurn;
 import org.consulkv.simulator.workload.overload.Storm;
 import org.consulkv.simulator.workload.watch.ActivityWatches;
 import org.consulkv.simulator.workload.watch.Revocations;
+import org.consulkv.simulator.workload.watch.SharedAlerts;
 import org.consulkv.simulator.workload.watch.Watches;
 
 /// The cluster, the workloads and the faults of one simulation. Each seed leaves out some workloads
@@ -48,6 +49,7 @@ record Swarm(
         new NodeChurn(),
         new Watches(),
         new ActivityWatches(),
+        new SharedAlerts(),
         new Revocations(),
         Storm.withFaults());
   }

@@ -1,8 +1,12 @@
 package org.consulkv.config.api;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// One entry of `watches`. An empty string means "not set".
 ///
@@ -27,9 +31,51 @@ public record WatchConfig(
     String datacenter,
     boolean stale,
     boolean changes,
-    Handler handler) {
+    Handler handler,
+    Sharing sharing) {
   public WatchConfig {
     tags = List.copyOf(tags);
+  }
+
+  /// The settings of a watch of the activity log that several agents share.
+  ///
+  /// @param name empty if the watch is not shared
+  public record Sharing(String name, String heartbeatUrl, Duration heartbeatInterval) {
+    /// Without the URL, which may be a secret.
+    @Override
+    public String toString() {
+      return "Sharing[" + name + "]";
+    }
+  }
+
+  public boolean isShared() {
+    return !sharing.name().isEmpty();
+  }
+
+  /// Returns why the program of the handler cannot be started; empty if nothing is known against
+  /// it. Reads the file system.
+  public Optional<String> handlerProblem() {
+    if (!(handler instanceof Handler.Script(List<String> command))) {
+      return Optional.empty();
+    }
+    // In a command line, only a path is sure to be a program.
+    boolean isLine = command.size() == 3 && command.subList(0, 2).equals(List.of("/bin/sh", "-c"));
+    String program = isLine ? command.getLast().strip().split("\\s", 2)[0] : command.getFirst();
+    if (program.contains("\0") || (isLine && !program.matches("\\.{0,2}/[\\w./-]+"))) {
+      return Optional.empty();
+    }
+    List<Path> candidates =
+        program.contains("/")
+            ? List.of(Path.of(program))
+            : Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                .map(directory -> Path.of(directory, program))
+                .toList();
+    if (candidates.stream().anyMatch(it -> Files.isRegularFile(it) && Files.isExecutable(it))) {
+      return Optional.empty();
+    }
+    boolean exists = candidates.stream().anyMatch(Files::exists);
+    return Optional.of(
+        "the handler " + program + (exists ? " is not executable" : " does not exist"));
   }
 
   /// The action to run for every change.
@@ -45,12 +91,14 @@ public record WatchConfig(
     /// An HTTP request.
     ///
     /// @param path the complete URL
+    /// @param forChat whether the body has the field `text`
     record Http(
         String path,
         String method,
         Duration timeout,
         Map<String, List<String>> headers,
-        boolean tlsSkipVerify)
+        boolean tlsSkipVerify,
+        boolean forChat)
         implements Handler {
       public Http {
         headers = Map.copyOf(headers);

@@ -3,6 +3,7 @@ package org.consulkv.config.api;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,10 +41,20 @@ public final class WatchConfigBuilder {
     for (Settings settings : values.blocks("watches")) {
       all.add(watch(new ConfigBlock("watches[" + all.size() + "]", settings)));
     }
+    Set<String> shared = new HashSet<>();
+    for (WatchConfig watch : all) {
+      if (watch.isShared() && !shared.add(watch.datacenter() + "/" + watch.sharing().name())) {
+        throw new ConfigException(
+            "watches: two have shared = \""
+                + watch.sharing().name()
+                + "\"; give each its own name");
+      }
+    }
     return List.copyOf(all);
   }
 
-  /// Returns a warning for each key that does not apply to its watch's type or handler.
+  /// Returns a warning for each key that does not apply to its watch's type or handler, and for
+  /// each missing program that should send alerts.
   public static List<String> warnings(ConfigValues values) {
     List<String> warnings = new ArrayList<>();
     int index = 0;
@@ -55,6 +66,15 @@ public final class WatchConfigBuilder {
           warnings.add(
               "The '" + block.path() + "." + name + "' field has no effect on this kind of watch.");
         }
+      }
+      WatchConfig watch = watch(block);
+      if (watch.type().equals("activity")) {
+        watch
+            .handlerProblem()
+            .ifPresent(it -> warnings.add(block.path() + " cannot send alerts: " + it));
+      }
+      if (watch.isShared() && watch.stale()) {
+        warnings.add("The '" + block.path() + ".stale' field has no effect on a shared watch.");
       }
     }
     return warnings;
@@ -119,7 +139,34 @@ public final class WatchConfigBuilder {
         block.text("datacenter"),
         block.flag("stale"),
         block.flag("changes"),
-        handler(block));
+        handler(block),
+        sharing(block));
+  }
+
+  private static WatchConfig.Sharing sharing(ConfigBlock block) {
+    String name = block.text("shared");
+    String url = block.text("heartbeat_url");
+    String interval = block.text("heartbeat_interval");
+    String problem = "";
+    if (!name.isEmpty() && !block.text("type").equals("activity")) {
+      problem = "shared requires the type activity";
+    } else if (!name.matches("[A-Za-z0-9_-]{0,64}")) {
+      problem = "shared must be a name of up to 64 letters, digits, hyphens or underscores";
+    } else if (!url.isEmpty() && name.isEmpty()) {
+      problem = "heartbeat_url requires shared";
+    } else if (!url.isEmpty() && !url.matches("https?://.+")) {
+      problem = "heartbeat_url must start with http:// or https://";
+    } else if (!interval.isEmpty() && url.isEmpty()) {
+      problem = "heartbeat_interval requires heartbeat_url";
+    }
+    Duration period = duration(block, "heartbeat_interval", interval, Duration.ofMinutes(1));
+    if (problem.isEmpty() && period.toSeconds() < 1) {
+      problem = "heartbeat_interval must be at least 1s";
+    }
+    if (!problem.isEmpty()) {
+      throw new ConfigException(block.path() + ": " + problem);
+    }
+    return new WatchConfig.Sharing(name, url, period);
   }
 
   private static void requireSubject(ConfigBlock block, String type) {
@@ -176,19 +223,25 @@ public final class WatchConfigBuilder {
     if (fields.get("header") instanceof Map<?, ?> map) {
       map.forEach((name, value) -> headers.put(String.valueOf(name), texts(value)));
     }
+    String body = text(fields, "body", "json");
+    if (!body.equals("json") && !(body.equals("text") && block.text("type").equals("activity"))) {
+      throw new ConfigException(
+          block.path() + ": http_handler_config.body must be json, or text for the type activity");
+    }
     return new Handler.Http(
         path,
         text(fields, "method", "POST"),
-        timeout(block, text(fields, "timeout", "")),
+        duration(block, "http_handler_config.timeout", text(fields, "timeout", ""), TIMEOUT),
         headers,
-        Boolean.TRUE.equals(fields.get("tls_skip_verify")));
+        Boolean.TRUE.equals(fields.get("tls_skip_verify")),
+        body.equals("text"));
   }
 
-  private static Duration timeout(ConfigBlock block, String text) {
+  private static Duration duration(ConfigBlock block, String key, String text, Duration ifEmpty) {
     try {
-      return text.isEmpty() ? TIMEOUT : GoDuration.parse(text);
+      return text.isEmpty() ? ifEmpty : GoDuration.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new ConfigException(block.path() + ": http_handler_config.timeout: " + e.getMessage());
+      throw new ConfigException(block.path() + ": " + key + ": " + e.getMessage());
     }
   }
 

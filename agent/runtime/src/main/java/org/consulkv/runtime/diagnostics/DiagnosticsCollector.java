@@ -24,6 +24,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.router.AgentCalls;
 import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AgentDiagnostics;
+import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertWatch;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Backups;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Certificate;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Condition;
@@ -55,6 +56,7 @@ public final class DiagnosticsCollector implements Diagnostics {
   private final CertificateProbe certificates;
   private final IntSupplier refusedRegistrations;
   private final OverloadMonitor overloads;
+  private final WatchProbe watches;
   private final Optional<DiskProbe> disk;
 
   /// A disk that hangs would pin the carrier of a virtual thread.
@@ -77,6 +79,7 @@ public final class DiagnosticsCollector implements Diagnostics {
       CertificateProbe certificates,
       IntSupplier refusedRegistrations,
       OverloadMonitor overloads) {
+    watches = new WatchProbe(tokens);
     this.overloads = overloads;
     this.config = config;
     this.server = server;
@@ -93,6 +96,10 @@ public final class DiagnosticsCollector implements Diagnostics {
             .process()
             .dataDir()
             .map(directory -> new DiskProbe(directory, server.isPresent(), links.clock(), files));
+  }
+
+  public WatchProbe watches() {
+    return watches;
   }
 
   /// Lets other agents examine this one, if it is a server.
@@ -202,6 +209,7 @@ public final class DiagnosticsCollector implements Diagnostics {
             : completedFuture(TokenProbe.UNUSED);
     CompletableFuture<Boolean> open = inTime(tokens.isOpenWithoutToken(), false);
     CompletableFuture<List<Certificate>> expiries = inTime(listCertificates(now), List.of());
+    CompletableFuture<List<AlertWatch>> alerts = watches.examine(files, PROBE_TIMEOUT);
     CompletableFuture.allOf(expiries, reached, measured, agentToken, dnsToken, open).join();
     Optional<OverloadMonitor.Episode> overload = overloads.latest();
     return new AgentDiagnostics(
@@ -227,7 +235,8 @@ public final class DiagnosticsCollector implements Diagnostics {
         now.agentless().enabled(),
         overload.map(it -> it.start().toEpochMilli()).orElse(0L),
         overload.filter(it -> !it.isOverloaded()).map(it -> it.end().toEpochMilli()).orElse(0L),
-        overload.map(it -> it.totalRefused() + it.dropped()).orElse(0L));
+        overload.map(it -> it.totalRefused() + it.dropped()).orElse(0L),
+        alerts.join());
   }
 
   /// Starts no second read while one hangs.

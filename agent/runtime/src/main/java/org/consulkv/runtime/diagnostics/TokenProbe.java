@@ -44,7 +44,7 @@ public record TokenProbe(AgentTokens tokens, Supplier<Optional<TokenSource>> sou
     return examine(tokens.secret(AgentTokens.Kind.DEFAULT), everything).thenApply(OK::equals);
   }
 
-  private CompletableFuture<String> examine(String secret, Permission needed) {
+  CompletableFuture<String> examine(String secret, Permission needed) {
     TokenSource source = sources.get().orElse(null);
     if (source == null) {
       return CompletableFuture.completedFuture(UNUSED);

@@ -274,7 +274,23 @@ public enum GaugeMetric implements Metric {
       "version",
       "pre_release"),
   VIEWS_BYTES("views.bytes", "bytes", "Memory of the views of a client agent. Not in Consul."),
-  VIEWS_COUNT("views.count", "views", "Materialized views on this agent. Not in Consul.");
+  VIEWS_COUNT("views.count", "views", "Materialized views on this agent. Not in Consul."),
+  WATCH_FAILING(
+      "watch.failing",
+      "0 or 1",
+      "1 while a shared watch cannot deliver. The label has the last error. Not in Consul.",
+      "name",
+      "error"),
+  WATCH_LAG(
+      "watch.lag",
+      "seconds",
+      "Age of the first row that a shared watch has not delivered. Not in Consul.",
+      "name"),
+  WATCH_SENDER(
+      "watch.sender",
+      "0 or 1",
+      "1 on the agent that sends the alerts of a shared watch. Not in Consul.",
+      "name");
 
   private final Definition definition;
 

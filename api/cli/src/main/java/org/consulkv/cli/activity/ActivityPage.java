@@ -22,7 +22,7 @@ public record ActivityPage(
     String index) {
 
   /// The `Kind` of the row that stands for those that may be missing.
-  static final String GAP = "gap";
+  public static final String GAP = "gap";
 
   public ActivityPage {
     rows = List.copyOf(rows);
@@ -40,14 +40,18 @@ public record ActivityPage(
       if (page.list("Rows").isEmpty()) {
         response.recordEmpty();
       }
-      return new ActivityPage(
-          page.objects("Rows"),
-          page.number("Next"),
-          page.isTrue("More"),
-          page.isTrue("Gap"),
-          page.text("CompleteSince"),
-          response.header("X-Consul-Index"));
+      return of(page, response.header("X-Consul-Index"));
     }
+  }
+
+  public static ActivityPage of(JsonObject body, String index) {
+    return new ActivityPage(
+        body.objects("Rows"),
+        body.number("Next"),
+        body.isTrue("More"),
+        body.isTrue("Gap"),
+        body.text("CompleteSince"),
+        index);
   }
 
   /// Returns the rows, after one of the kind `gap` if some may be missing. That one counts as a
@@ -68,7 +72,7 @@ public record ActivityPage(
   }
 
   /// Returns a row that is not in the log, with all the fields of one that is.
-  static JsonObject row(String kind, long index, String time) {
+  public static JsonObject row(String kind, long index, String time) {
     JsonObject row =
         new JsonObject().put("ID", 0).put("Index", index).put("Time", time).put("Kind", kind);
     for (String name :

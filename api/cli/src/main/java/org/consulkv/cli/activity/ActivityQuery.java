@@ -1,6 +1,9 @@
 package org.consulkv.cli.activity;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +26,29 @@ public record ActivityQuery(
 
   /// Returns the request for the earliest rows.
   public Request request(Client client, long limit) {
-    Request request =
-        client.withTimeout(TIMEOUT).get("/v1/activity").param("limit", Long.toString(limit));
-    request.paramIfGiven("service", service);
-    request.paramIfGiven("node", node);
-    request.paramIfGiven("filter", expression());
-    return keyPrefix == null ? request : request.param("key", keyPrefix);
+    Request request = client.withTimeout(TIMEOUT).get("/v1/activity");
+    parameters(limit).forEach(request::param);
+    return request;
+  }
+
+  /// Returns the parameters of that request, to which the caller may add.
+  public SortedMap<String, String> parameters(long limit) {
+    SortedMap<String, String> parameters =
+        new TreeMap<>(
+            Map.of(
+                "limit",
+                Long.toString(limit),
+                "service",
+                service,
+                "node",
+                node,
+                "filter",
+                expression()));
+    parameters.values().removeIf(String::isEmpty);
+    if (keyPrefix != null) {
+      parameters.put("key", keyPrefix);
+    }
+    return parameters;
   }
 
   /// Makes a request wait for a change.

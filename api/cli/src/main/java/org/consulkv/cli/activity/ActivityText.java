@@ -8,11 +8,22 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
 
 /// Describes a row of the activity log in one sentence.
 public final class ActivityText {
   private static final String AGENTLESS_NODE = "_agentless";
+
+  /// The `Kind` of a test alert, whose `To` is the name of the watch.
+  public static final String TEST = "test";
+
+  /// The `Kind` of the notice that an agent finds no leader.
+  public static final String NO_LEADER = "no-leader";
+
+  /// Twenty lines fit into a message of Mattermost.
+  private static final int MAX_CHAT_LINE = 600;
 
   /// The keys that a sentence names if one write has changed many.
   static final int NAMED_KEYS = 3;
@@ -29,6 +40,26 @@ public final class ActivityText {
   /// Adds the sentence to the row as its field `Summary`, and returns the row.
   public static JsonObject summarized(JsonObject row) {
     return row.put("Summary", of(row));
+  }
+
+  /// Returns the JSON that the handler of a watch gets for these rows.
+  ///
+  /// @param forChat whether it is an object with the fields `text` and `rows`, and not a list
+  public static String handlerInput(List<JsonObject> rows, boolean forChat) {
+    List<JsonObject> summarized = rows.stream().map(ActivityText::summarized).toList();
+    if (!forChat) {
+      return JsonWriter.compact(summarized) + "\n";
+    }
+    String text =
+        summarized.stream()
+            .map(row -> Quoting.abbreviate(escapedForChat(row.text("Summary")), MAX_CHAT_LINE))
+            .collect(Collectors.joining("\n"));
+    return JsonWriter.compact(new JsonObject().put("text", text).put("rows", summarized)) + "\n";
+  }
+
+  /// The output of a check must not become a link or a mention, such as `<!channel>`.
+  private static String escapedForChat(String text) {
+    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 
   static String of(JsonObject row) {
@@ -80,7 +111,17 @@ public final class ActivityText {
       case "overload" -> overload(row);
       case KeyChanges.KIND -> "Key " + key + " was " + to + by(row);
       case BusyKeys.KIND -> "Key " + key + " changes often; -key=" + key + " lists each change";
-      case ActivityPage.GAP -> "Rows may be missing, because the log was full, off or replaced";
+      case ActivityPage.GAP ->
+          row.text("Reason").isEmpty()
+              ? "Rows may be missing, because the log was full, off or replaced"
+              : "Alerts may be missing";
+      case TEST -> "Test alert of the watch " + to + ", sent by " + row.text("Node");
+      case NO_LEADER ->
+          "Agent "
+              + row.text("Node")
+              + " has found no leader since "
+              + row.text("Time")
+              + ". Writes fail, and further failures are not reported";
       default -> row.text("Kind") + " changed from \"" + from + "\" to \"" + to + "\"";
     };
   }

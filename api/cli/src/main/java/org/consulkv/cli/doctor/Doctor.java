@@ -158,10 +158,22 @@ public final class Doctor extends ClientCommand {
       lines.add("  - " + gap.text("Reason"));
       lines.addAll(wrapped(gap.text("Advice")));
     }
+    report.objects("Watches").forEach(watch -> lines.add(describe(watch)));
     lines.add(summary(report));
     // Names come from gossip, and must not control the terminal.
     lines.replaceAll(line -> line.replaceAll("\\p{Cc}", " "));
     return String.join("\n", lines);
+  }
+
+  private static String describe(JsonObject watch) {
+    long lagSeconds = watch.number("LagMillis") / 1000;
+    return "Shared watch "
+        + watch.text("Name")
+        + (watch.text("Sender").isEmpty() ? ": no sender" : ": sent by " + watch.text("Sender"))
+        + (lagSeconds == 0 ? ", up to date" : ", " + lagSeconds + " s behind")
+        + (watch.text("LastError").isEmpty()
+            ? ", no errors."
+            : ". Last error, at " + watch.text("ErrorTime") + ": " + watch.text("LastError"));
   }
 
   private static String summary(JsonObject report) {

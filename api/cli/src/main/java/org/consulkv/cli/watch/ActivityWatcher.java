@@ -14,7 +14,6 @@ import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the new rows of the activity log to a handler, in order.
@@ -55,17 +54,28 @@ public final class ActivityWatcher {
   private long retrySeconds = 1;
 
   /// The source and the destination of rows.
-  public record Ends(Client client, Watcher.WatchHandler handler) {}
+  ///
+  /// @param forChat as for [ActivityText#handlerInput]
+  public record Ends(Client client, Watcher.WatchHandler handler, boolean forChat) {
+    public Ends(Client client, Watcher.WatchHandler handler) {
+      this(client, handler, false);
+    }
+  }
 
   /// @param ends asked before each use, so that a reload can replace them and keep the position
   public ActivityWatcher(
       WatchSpec spec, Supplier<Ends> ends, RetryDelay delay, Watcher.ErrorOutput errors) {
-    String prefix = spec.prefix().isEmpty() ? null : spec.prefix();
-    query =
-        new ActivityQuery(spec.service(), spec.node(), prefix, spec.filter(), spec.failuresOnly());
+    query = query(spec);
     this.ends = ends;
     this.delay = delay;
     this.errors = errors;
+  }
+
+  /// The rows that a watch selects.
+  public static ActivityQuery query(WatchSpec spec) {
+    String prefix = spec.prefix().isEmpty() ? null : spec.prefix();
+    return new ActivityQuery(
+        spec.service(), spec.node(), prefix, spec.filter(), spec.failuresOnly());
   }
 
   /// Watches until the handler returns false or the thread is interrupted.
@@ -118,14 +128,21 @@ public final class ActivityWatcher {
     if (rows.isEmpty()) {
       return true;
     }
-    Watcher.WatchHandler handler = ends.get().handler();
+    Ends current = ends.get();
+    boolean continues =
+        handle(current.handler(), index, ActivityText.handlerInput(rows, current.forChat()));
+    if (continues && current.handler().hasFailed()) {
+      throw new ClientError("the handler failed");
+    }
+    return continues;
+  }
+
+  /// Passes a text to a handler, and returns its result.
+  public static boolean handle(Watcher.WatchHandler handler, String index, String json)
+      throws IOException {
     try (var result = new WatchResult(TemporaryFile.directory())) {
-      result.write(JsonWriter.compact(rows.stream().map(ActivityText::summarized).toList()) + "\n");
-      boolean continues = handler.handle(index, result);
-      if (continues && handler.hasFailed()) {
-        throw new ClientError("the handler failed");
-      }
-      return continues;
+      result.write(json);
+      return handler.handle(index, result);
     }
   }
 

@@ -16,6 +16,9 @@ import org.consulkv.cli.watch.Watcher.WatchHandler;
 ///
 /// Threading: confined to one thread.
 public final class HttpHandler implements WatchHandler {
+  /// Begins each error, as in Consul.
+  public static final String LOG_PREFIX = "[ERR] consul.watch: ";
+
   private final Supplier<Request> requests;
   private final Map<String, List<String>> headers;
   private final Duration timeout;
@@ -33,7 +36,11 @@ public final class HttpHandler implements WatchHandler {
       boolean verifyTls,
       Duration timeout,
       Watcher.ErrorOutput errors) {
-    this.requests = Client.requestsTo(url, method, verifyTls);
+    try {
+      requests = Client.requestsTo(url, method, verifyTls);
+    } catch (ClientError e) {
+      throw new ClientError(withoutSecrets(e.text()));
+    }
     this.headers = Map.copyOf(headers);
     this.timeout = timeout;
     this.errors = errors;
@@ -53,7 +60,7 @@ public final class HttpHandler implements WatchHandler {
     try {
       if (!sender.join(timeout)) {
         sender.interrupt();
-        errors.print("[ERR] consul.watch: handler timed out after " + timeout);
+        errors.print(LOG_PREFIX + "handler timed out after " + timeout);
       }
     } catch (InterruptedException e) {
       sender.interrupt();
@@ -72,13 +79,20 @@ public final class HttpHandler implements WatchHandler {
   private boolean send(Request request) {
     try (Response response = request.send()) {
       if (response.status() < 200 || response.status() >= 300) {
-        errors.print("[ERR] consul.watch: handler returned status " + response.status());
+        errors.print(LOG_PREFIX + "handler returned status " + response.status());
         return false;
       }
       return true;
     } catch (ClientError e) {
-      errors.print("[ERR] consul.watch: handler failed: " + e.text());
+      errors.print(LOG_PREFIX + "handler failed: " + withoutSecrets(e.text()));
       return false;
     }
+  }
+
+  /// The path of a webhook is its password, so only the scheme and the host of a URL are shown.
+  private static String withoutSecrets(String error) {
+    return error
+        .replaceAll("[^\\s\"/]*@", "")
+        .replaceAll("(://[^\\s\"/?]*|address \"[^\"/?]*)[/?][^\\s\"]+", "$1/...");
   }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.thread.ThreadPool;
@@ -38,6 +39,7 @@ public final class ScriptHandler implements WatchHandler {
 
   private final Watcher.ErrorOutput errors;
   private final @Nullable Consumer<String> output;
+  private Duration limit = Duration.ZERO;
   private boolean failed;
   private @Nullable ChildProcess running;
   private boolean stopped;
@@ -74,6 +76,12 @@ public final class ScriptHandler implements WatchHandler {
       Watcher.ErrorOutput errors,
       Consumer<String> output) {
     return new ScriptHandler(command, environment, errors, output);
+  }
+
+  /// Kills a [detached][#detached] program that runs for longer, which counts as its failure.
+  public ScriptHandler within(Duration time) {
+    limit = time;
+    return this;
   }
 
   /// Returns the command that passes a command line to the shell.
@@ -170,15 +178,31 @@ public final class ScriptHandler implements WatchHandler {
 
   /// The output passes through `cat`, which lives as long as any process can write to it. Java
   /// closes the pipe of a program as soon as that ends, so SIGPIPE would kill its background jobs.
-  private static int runDetached(ProcessBuilder builder, WatchResult input, Consumer<String> output)
+  private int runDetached(ProcessBuilder builder, WatchResult input, Consumer<String> output)
       throws IOException, InterruptedException {
     List<Process> pipeline =
         ChildProcesses.startPipeline(
             builder.redirectErrorStream(true),
             ChildProcesses.builder(List.of("/bin/sh", "-c", RELAY)));
     collect(pipeline.getLast(), output);
-    feed(pipeline.getFirst().getOutputStream(), input);
-    return pipeline.getFirst().waitFor();
+    Process program = pipeline.getFirst();
+    CompletableFuture<?> ended = program.onExit();
+    if (limit.isPositive()) {
+      var _ =
+          ended
+              .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+              .exceptionally(_ -> {
+                program.descendants().forEach(ProcessHandle::destroyForcibly);
+                program.toHandle().destroyForcibly();
+                return null;
+              });
+    }
+    feed(program.getOutputStream(), input);
+    int status = program.waitFor();
+    if (ended.isCompletedExceptionally()) {
+      throw new IOException("killed after " + limit.toSeconds() + " s");
+    }
+    return status;
   }
 
   private static void collect(Process process, Consumer<String> output) {

@@ -55,6 +55,8 @@ public final class Watch extends ClientCommand {
   private final Flag state =
       flags.string("state", "STATE", "Delivers only checks that are passing, warning or critical");
   private final Flag tag = flags.list("tag", "TAG", "Delivers only instances with this tag");
+  private final Flag text =
+      flags.toggle("text", "Posts a body with the field text, for the type activity and -url");
   private final Flag type =
       flags.string("type", "TYPE", "Kind of data, from the list above; required");
 
@@ -127,7 +129,7 @@ public final class Watch extends ClientCommand {
       }
       WatchHandler warning = warningFirst(handler, client, terminal);
       if (query == null) {
-        var ends = new ActivityWatcher.Ends(client, handler);
+        var ends = new ActivityWatcher.Ends(client, handler, text.isOn());
         new ActivityWatcher(spec, () -> ends, RetryDelay.REAL, terminal::error)
             .run(() -> {
               terminal.error("Waiting for new activity. Press Ctrl-C to stop.");
@@ -242,6 +244,9 @@ public final class Watch extends ClientCommand {
     boolean isWholePrefix = type.text().equals("keyprefix") && filter.text().isEmpty();
     if (changes.isOn() && !isWholePrefix && !type.text().equals("service")) {
       throw new CommandError("-changes requires -type=keyprefix and no -filter, or -type=service");
+    }
+    if (text.isOn() && (!isActivity() || url.text().isEmpty())) {
+      throw new CommandError("-text requires -type=activity and -url");
     }
     if (!url.text().isEmpty() && (!url.text().matches("https?://.+") || !program.isEmpty())) {
       throw new CommandError("-url requires an http:// or https:// URL and no program");

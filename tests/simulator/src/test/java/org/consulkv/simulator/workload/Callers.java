@@ -64,6 +64,11 @@ public final class Callers {
     return caller;
   }
 
+  /// The secret of the callers' token; empty without access control.
+  public String token() {
+    return token;
+  }
+
   /// True from the time at which the cluster has converged after the faults.
   public boolean isStopping() {
     return isStopping;

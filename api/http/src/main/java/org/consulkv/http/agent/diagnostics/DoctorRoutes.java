@@ -11,6 +11,8 @@ import org.consulkv.http.schema.ApiType;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.Diagnostics.ServerDiagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AgentDiagnostics;
+import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
+import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertWatch;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Backups;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Certificate;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Condition;
@@ -82,6 +84,21 @@ public record DoctorRoutes(Diagnostics diagnostics) {
   private static final JsonMapping<Condition> CONDITION =
       JsonMapping.of(Condition.class).field("Node").field("Cause").field("Detail").field("Awaited");
 
+  private static final JsonMapping<AlertWatch> WATCH =
+      JsonMapping.of(AlertWatch.class)
+          .field("Name")
+          .field("Token")
+          .field("HandlerProblem")
+          .field(
+              "Delivery",
+              JsonMapping.of(AlertDelivery.class)
+                  .field("Sender")
+                  .field("LagMillis")
+                  .field("LastError")
+                  .field("ErrorTime")
+                  .field("Failing")
+                  .list());
+
   private static final JsonMapping<AgentDiagnostics> AGENT =
       JsonMapping.of(AgentDiagnostics.class)
           .field("Node")
@@ -104,7 +121,8 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("Agentless")
           .field("OverloadStartMillis")
           .field("OverloadEndMillis")
-          .field("OverloadRefusals");
+          .field("OverloadRefusals")
+          .field("Watches", WATCH.list());
   private static final JsonMapping<ServerDiagnostics> SERVER =
       JsonMapping.of(ServerDiagnostics.class)
           .field("Node")

@@ -83,6 +83,7 @@ final class Diagnosis {
     facts.health().ifPresent(this::health);
     clocks();
     snapshots();
+    WatchFindings.add(agents, report);
     var registrations = new RegistrationFindings(report);
     registrations.conflicts(facts.conflicts());
     registrations.setting(agents, facts.upgrade());

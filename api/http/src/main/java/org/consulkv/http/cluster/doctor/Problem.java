@@ -242,6 +242,21 @@ enum Problem {
       When you are sure that you will keep this release, run "consul operator upgrade finalize". \
       That prevents a downgrade.\
       """),
+  ALERTS_NOT_DELIVERED(
+      "A shared watch does not deliver its alerts",
+      """
+      Check that the agents reach the receiver and a leader, and that the watch's token may write \
+      _watches/NAME/. The alerts wait in the activity log. Then run "consul alert test".\
+      """),
+  WATCH_TOKEN(
+      "A watch of the activity log gets no rows, so it sends no alerts",
+      """
+      Give the watch a token that may read nodes and services, and run "consul reload". "consul \
+      alert setup" creates one.\
+      """),
+  WATCH_HANDLER(
+      "A watch of the activity log cannot start its handler, so it sends no alerts",
+      "Install the program, make it executable for the agent's user, or correct the watch."),
   NOT_PERSISTENT(
       "A server keeps its data only in memory",
       "Do not use -dev for data that you need. Start a server with a data_dir."),

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 
 /// The findings and the gaps of an examination. Its length does not grow with the cluster.
@@ -43,11 +44,25 @@ final class Report {
                   .list())
           .field(
               "NotExamined",
-              JsonMapping.of(Gap.class).field("Subject").field("Reason").field("Advice").list());
+              JsonMapping.of(Gap.class).field("Subject").field("Reason").field("Advice").list())
+          .field(
+              "Watches",
+              JsonMapping.of(Watch.class)
+                  .field("Name")
+                  .field("Sender")
+                  .field("LagMillis")
+                  .field("LastError")
+                  .field("ErrorTime")
+                  .list(),
+              FieldOption.OMIT_EMPTY);
 
   /// @param examined the names of the agents that answered
   /// @param findings causes before their symptoms, and then the most severe first
-  record Result(List<String> examined, List<Finding> findings, List<Gap> notExamined) {}
+  record Result(
+      List<String> examined, List<Finding> findings, List<Gap> notExamined, List<Watch> watches) {}
+
+  /// A shared watch, whether or not it has a problem.
+  record Watch(String name, String sender, long lagMillis, String lastError, String errorTime) {}
 
   enum Severity {
     CRITICAL,
@@ -69,6 +84,7 @@ final class Report {
   private final Set<String> ignored;
   private final Map<Problem, List<Evidence>> found = new EnumMap<>(Problem.class);
   private final List<Gap> gaps = new ArrayList<>();
+  private final List<Watch> watches = new ArrayList<>();
   private final Set<String> examined = new TreeSet<>();
 
   /// @param ignored the IDs of the problems to leave out
@@ -107,6 +123,16 @@ final class Report {
             Ascii.lower(name.group(1).replaceAll("(?<=[a-z])(?=[A-Z])|\\$", " ")) + " error");
   }
 
+  void watch(String name, Fact delivery) {
+    watches.add(
+        new Watch(
+            name,
+            delivery.text("Sender"),
+            delivery.number("LagMillis"),
+            plain(delivery.text("LastError")),
+            delivery.text("ErrorTime")));
+  }
+
   void examined(String node) {
     examined.add(node);
   }
@@ -127,6 +153,6 @@ final class Report {
               all.size() - shown.size()));
     });
     findings.sort(Comparator.comparing(Finding::first, RANK));
-    return new Result(List.copyOf(examined), findings, List.copyOf(gaps));
+    return new Result(List.copyOf(examined), findings, List.copyOf(gaps), List.copyOf(watches));
   }
 }

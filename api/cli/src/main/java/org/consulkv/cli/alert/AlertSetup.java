@@ -1,0 +1,190 @@
+package org.consulkv.cli.alert;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.FileErrors;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+
+/// `consul alert setup`.
+public final class AlertSetup extends AlertCommand {
+  private final Flag url = flags.string("url", "URL", "Webhook that receives the alerts; required");
+  private final Flag text =
+      flags.toggle("text", "Sends a body with the field text, as Slack and Mattermost need");
+  private final Flag heartbeatUrl =
+      flags.string("heartbeat-url", "URL", "Dead man's switch, which gets a request every minute");
+  private final Flag prefix =
+      flags.list("key-prefix", "PREFIX", "Also reports the checks and locks of these keys");
+
+  public AlertSetup() {
+    super("Error setting up alerts");
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul alert setup -url=URL [options] [FILE]",
+        "Writes the configuration, policy and token of a shared watch",
+        """
+        The watch posts each failure of the activity log to the URL, once, while any of
+        its agents runs. Put FILE into the configuration directory of each server, and
+        run "consul reload" there. Without FILE, the configuration is printed.
+        With ACLs, the command needs acl:write. It writes the policy watch-NAME, and
+        creates a token, which may read all nodes and services. It may also read the
+        values of the keys that -key-prefix names.
+        """,
+        "consul alert setup -url=https://chat.example.com/hooks/SECRET -text alerts.hcl");
+  }
+
+  @Override
+  protected int ownArguments() {
+    return 1;
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    String name = watchName();
+    requireUrl(url);
+    if (heartbeatUrl.isSet()) {
+      requireUrl(heartbeatUrl);
+    }
+    if (arguments.size() > 1) {
+      return failWithHelp(
+          "Too many arguments (expected 0 or 1, got " + arguments.size() + ")", terminal);
+    }
+    if (arguments.isEmpty()) {
+      terminal.print(configuration(name, createToken(name, client)).stripTrailing());
+      return ExitCode.OK;
+    }
+
+    Path file = Path.of(arguments.getFirst()).toAbsolutePath();
+    Path directory = Objects.requireNonNull(file.getParent());
+    if (!file.toString().endsWith(".hcl")) {
+      return terminal.fail("FILE must end with .hcl, or agents do not read it");
+    }
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      return terminal.fail(failure() + ": cannot write to the directory " + directory);
+    }
+    write(file, configuration(name, createToken(name, client)));
+    terminal.print(
+        "Wrote "
+            + file
+            + ". Copy it to the configuration directory of each server, and run \"consul reload\""
+            + " there.");
+    terminal.print(
+        "Then try it: consul alert test" + (name.equals("alerts") ? "" : " -name=" + name));
+    return ExitCode.OK;
+  }
+
+  private static void requireUrl(Flag flag) {
+    if (!flag.text().matches("https?://[^/\\s]\\S*")) {
+      throw new CommandError(
+          "-" + flag.name() + " must be a URL that starts with http:// or https://");
+    }
+  }
+
+  /// Returns the secret; empty without ACLs.
+  private String createToken(String name, Client client) {
+    String policy = "watch-" + name;
+    String path = "/v1/acl/policy";
+    try (Response existing = client.request("GET", path + "/name/" + policy).send()) {
+      if (existing.status() == 401) {
+        return "";
+      }
+      if (existing.status() == 200 && existing.json() instanceof JsonObject found) {
+        path += "/" + found.text("ID");
+      }
+    }
+    String purpose = "shared watch " + name;
+    client
+        .put(path)
+        .jsonBody(
+            new JsonObject()
+                .put("Name", policy)
+                .put("Description", purpose)
+                .put("Rules", rules(name)))
+        .sendOk()
+        .close();
+    JsonObject token =
+        new JsonObject()
+            .put("Description", purpose)
+            .put("Policies", List.of(new JsonObject().put("Name", policy)));
+    return client.put("/v1/acl/token").jsonBody(token).sendOk().requiredObject().text("SecretID");
+  }
+
+  private String rules(String name) {
+    var rules = new StringBuilder();
+    for (String resource : List.of("node", "service", "session")) {
+      rules.append(resource).append("_prefix \"\" { policy = \"read\" }\n");
+    }
+    rules.append("operator = \"read\"\n");
+    for (String keys : prefix.all()) {
+      rules.append("key_prefix ").append(quoted(keys)).append(" { policy = \"list\" }\n");
+    }
+    return rules + "key_prefix " + quoted(WatchKeys.prefix(name)) + " { policy = \"write\" }\n";
+  }
+
+  private String configuration(String name, String token) {
+    List<String> lines = new ArrayList<>();
+    lines.add("type = \"activity\"");
+    lines.add("failures = true");
+    lines.add("shared = " + quoted(name));
+    if (!token.isEmpty()) {
+      lines.add("token = " + quoted(token));
+    }
+    lines.add("handler_type = \"http\"");
+    lines.add(
+        "http_handler_config { path = "
+            + quoted(url.text())
+            + (text.isOn() ? ", body = \"text\"" : "")
+            + " }");
+    if (heartbeatUrl.isSet()) {
+      lines.add("heartbeat_url = " + quoted(heartbeatUrl.text()));
+    }
+    return "# Written by \"consul alert setup\". It contains secrets.\nwatches = [{\n"
+        + String.join("\n", lines).indent(2)
+        + "}]\n";
+  }
+
+  private static String quoted(String text) {
+    return JsonWriter.compact(text);
+  }
+
+  /// The file gets the group of its directory, because the agent's user reads it as a member of
+  /// that.
+  private void write(Path file, String content) {
+    try {
+      DurableFiles.writeSecret(file, content);
+      PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+      if (view != null && shareGroup(view, Objects.requireNonNull(file.getParent()))) {
+        view.setPermissions(PosixFilePermissions.fromString("rw-r-----"));
+      }
+    } catch (IOException e) {
+      throw new CommandError(failure() + ": cannot write " + file + ": " + FileErrors.describe(e));
+    }
+  }
+
+  private static boolean shareGroup(PosixFileAttributeView file, Path directory) {
+    try {
+      file.setGroup(Files.readAttributes(directory, PosixFileAttributes.class).group());
+      return true;
+    } catch (IOException _) {
+      return false; // the user is not a member, so the file stays private
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package org.consulkv.cli.alert;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// Reports once that this agent finds no leader. Nobody can hold the lock of a shared watch then,
+/// and nothing is added to the activity log, so each agent sends this notice by itself.
+///
+/// Threading: confined to one thread.
+final class LeaderMonitor {
+  /// Longer than an election after the loss of a machine, and a second one after a split vote.
+  private static final Duration OUTAGE = Duration.ofSeconds(20);
+
+  /// A single request may have failed only because this process was paused.
+  private static final int MIN_POLLS = 3;
+
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  private final AgentApi api;
+  private final String node;
+  private final SharedWatch.Host host;
+
+  /// Those that found no leader, in a row.
+  private int polls;
+
+  private long sinceNanos;
+  private Instant since = Instant.EPOCH;
+  private boolean isReported;
+
+  /// Repeated until the receiver accepts it, also after the outage.
+  private @Nullable JsonObject notice;
+
+  private String lastError = "";
+
+  LeaderMonitor(AgentApi api, String node, SharedWatch.Host host) {
+    this.api = api;
+    this.node = node;
+    this.host = host;
+  }
+
+  void run() throws InterruptedException {
+    while (true) {
+      host.sleep(POLL);
+      poll();
+      deliver();
+    }
+  }
+
+  private void poll() {
+    long startNanos = host.nanos();
+    Instant start = host.now();
+    if (findsLeader()) {
+      polls = 0;
+      isReported = false;
+      return;
+    }
+    if (polls++ == 0) {
+      sinceNanos = startNanos;
+      since = start;
+    }
+    if (!isReported && polls >= MIN_POLLS && startNanos - sinceNanos >= OUTAGE.toNanos()) {
+      isReported = true;
+      notice = Notices.noLeader(node, since);
+    }
+  }
+
+  /// A refusal for load says nothing about the leader.
+  private boolean findsLeader() {
+    try {
+      AgentApi.Reply reply =
+          api.send("GET", "/v1/status/leader", AgentApi.parameters("stale", ""), "");
+      return !JsonObject.textOf(reply.json()).isEmpty();
+    } catch (ClientError e) {
+      return e.isRefusal();
+    }
+  }
+
+  private void deliver() {
+    if (notice == null) {
+      return;
+    }
+    try {
+      host.deliver(List.of(notice), "0");
+      notice = null;
+      lastError = "";
+    } catch (ClientError e) {
+      if (!e.text().equals(lastError)) {
+        lastError = e.text();
+        host.warn("failed to report that there is no leader, will retry", lastError);
+      }
+    }
+  }
+}

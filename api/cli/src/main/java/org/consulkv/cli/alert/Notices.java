@@ -1,0 +1,39 @@
+package org.consulkv.cli.alert;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.consulkv.cli.activity.ActivityPage;
+import org.consulkv.cli.activity.ActivityText;
+import org.consulkv.cli.json.JsonObject;
+
+/// The messages of a shared watch that are not in the activity log. They have the fields of a row,
+/// and a negative ID.
+final class Notices {
+  private Notices() {}
+
+  /// The source of unique IDs.
+  static long micros(Instant time) {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+  }
+
+  static JsonObject gap(long id, String reason, Instant now) {
+    return notice(ActivityPage.GAP, id, now).put("Reason", reason);
+  }
+
+  static JsonObject test(long id, SharedWatch.Settings watch, Instant now) {
+    return notice(ActivityText.TEST, id, now)
+        .put("Node", watch.node())
+        .put("To", watch.name())
+        .put("Failure", false);
+  }
+
+  static JsonObject noLeader(String node, Instant since) {
+    return notice(ActivityText.NO_LEADER, -micros(since), since).put("Node", node);
+  }
+
+  private static JsonObject notice(String kind, long id, Instant time) {
+    return ActivityPage.row(kind, 0, time.truncatedTo(ChronoUnit.MILLIS).toString())
+        .put("ID", id)
+        .put("Failure", true);
+  }
+}

@@ -1,0 +1,404 @@
+package org.consulkv.cli.alert;
+
+import static org.consulkv.cli.alert.AgentApi.parameters;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import org.consulkv.cli.activity.ActivityPage;
+import org.consulkv.cli.activity.ActivityQuery;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// One agent's part in a watch of the activity log that several agents share (ADR 0920). A lock
+/// chooses the *sender*, and the position is in the store; see [WatchKeys].
+///
+/// **Roles.** Each round reads the keys. An agent that finds the lock free takes it. The holder
+/// delivers one page of rows, and then stores the position. All others wait for a change of the
+/// keys. A sender releases the lock after [#MAX_FAILURES] rounds in a row have failed, and lets the
+/// others go first. One that dies or hangs stops renewing it.
+///
+/// **At least once, and in order.** The position passes a row only after the receiver has accepted
+/// it, and each sender continues from the position. A sender that has lost the lock unawares may
+/// still deliver the page that it has read. Those rows are repeats or come next, and it cannot
+/// store a position, because that write checks the lock. Without faults the lock does not move, and
+/// each row is delivered once.
+///
+/// **Gaps.** A position that this agent has not stored itself is checked before its use. If it is
+/// missing, ahead of the log, or older than the last restore, the sender first stores a valid one
+/// together with a notice. So the notice has one ID whoever delivers it, and the rows that arrive
+/// while the receiver is away are not skipped. The ID of a notice of evicted rows is derived from
+/// the position. Notices have negative IDs.
+///
+/// Threading: [#run] starts three loops: rounds, renewals and the [LeaderMonitor]. The volatile
+/// fields are shared, and all others are confined to the rounds.
+public final class SharedWatch {
+  /// Chats refuse long messages, and a refused page would block all later ones.
+  private static final int ROWS_PER_CALL = 20;
+
+  private static final int MAX_FAILURES = 3;
+  private static final Duration RENEWAL = WatchKeys.LOCK_TTL.dividedBy(4);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// How long the sender waits for rows before it looks at the keys again.
+  private static final Duration SENDER_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration STANDBY_WAIT = Duration.ofSeconds(5);
+
+  /// How long a former sender leaves the lock to the others.
+  private static final Duration YIELD = Duration.ofSeconds(3);
+
+  /// The least time between writes that only pass rows which the watch does not select.
+  private static final Duration IDLE_WRITES = Duration.ofSeconds(10);
+
+  private final Settings settings;
+  private final AgentApi api;
+  private final WatchKeys keys;
+  private final Host host;
+  private final String holder;
+
+  /// That of the lock while this agent holds it, as far as it knows; otherwise 0.
+  private volatile long lockIndex;
+
+  private volatile Status status = new Status("", false, null, "", "", false);
+
+  /// The last positions that this agent has stored and reached. Null until it has checked one.
+  private @Nullable Position stored;
+
+  private @Nullable Position reached;
+
+  /// The greatest ID that this agent has seen in a position; 0 for none.
+  private long highest;
+
+  private String logIndex = "";
+  private long storedNanos;
+  private long heartbeatNanos;
+  private long yieldsUntilNanos;
+  private int failures;
+  private String lastError = "";
+
+  /// @param node the name of this agent
+  /// @param heartbeatInterval the time between calls of [Host#heartbeat]
+  public record Settings(
+      String name, String node, ActivityQuery query, Duration heartbeatInterval) {}
+
+  /// The surroundings of a watch: an agent, or the simulator.
+  public interface Host {
+    long nanos();
+
+    Instant now();
+
+    void sleep(Duration time) throws InterruptedException;
+
+    /// Runs a loop in a thread that is interrupted when the watch stops.
+    void spawn(Loop loop);
+
+    /// Passes rows to the receiver, and returns when that has accepted them. Two threads may call
+    /// it.
+    ///
+    /// @throws ClientError with a text that everybody may see
+    void deliver(List<JsonObject> rows, String index);
+
+    /// Feeds the dead man's switch, if there is one. Must not block.
+    void heartbeat();
+
+    /// Whether this agent has ever seen a position of the watch, also before its restart.
+    boolean hasSeenPosition();
+
+    void markPositionSeen();
+
+    void warn(String message, String error);
+  }
+
+  /// Runs until it is interrupted.
+  public interface Loop {
+    void run() throws InterruptedException;
+  }
+
+  /// The watch as this agent has seen it last.
+  ///
+  /// @param sender its node; empty for none
+  /// @param oldestRow the time of the first row that is not delivered; null for none
+  /// @param errorTime in RFC 3339 format
+  /// @param isFailing whether the error lasts
+  public record Status(
+      String sender,
+      boolean isSender,
+      @Nullable Instant oldestRow,
+      String lastError,
+      String errorTime,
+      boolean isFailing) {
+    public Duration lag(Instant now) {
+      return oldestRow == null || oldestRow.isAfter(now)
+          ? Duration.ZERO
+          : Duration.between(oldestRow, now);
+    }
+  }
+
+  public SharedWatch(Settings settings, AgentApi api, Host host) {
+    this.settings = settings;
+    this.api = api;
+    this.host = host;
+    keys = new WatchKeys(api, settings.name());
+    holder = settings.node() + " " + Notices.micros(host.now());
+    yieldsUntilNanos = host.nanos();
+    heartbeatNanos = host.nanos();
+  }
+
+  public Status status() {
+    return status;
+  }
+
+  /// Starts the loops, and returns.
+  public void run() {
+    host.spawn(this::runRounds);
+    host.spawn(this::renewLock);
+    host.spawn(new LeaderMonitor(api, settings.node(), host)::run);
+  }
+
+  private void renewLock() throws InterruptedException {
+    while (true) {
+      host.sleep(RENEWAL);
+      try {
+        if (lockIndex != 0) {
+          keys.renewLock();
+        }
+      } catch (ClientError _) {
+        continue; // the rounds report why requests fail, and find out if the lock has expired
+      }
+    }
+  }
+
+  private void runRounds() throws InterruptedException {
+    try {
+      while (true) {
+        try {
+          round();
+          failures = 0;
+          lastError = "";
+        } catch (ClientError e) {
+          if (Thread.interrupted()) {
+            throw new InterruptedException();
+          }
+          failed(e);
+        }
+      }
+    } finally {
+      resign();
+    }
+  }
+
+  private void failed(ClientError error) throws InterruptedException {
+    logIndex = "";
+    String text = settings.node() + ": " + error.text();
+    if (!text.equals(lastError)) {
+      lastError = text;
+      host.warn("a shared watch has failed, and will retry", error.text());
+    }
+    Status old = status;
+    String time =
+        old.isFailing() && old.lastError().equals(text) ? old.errorTime() : host.now().toString();
+    status = new Status(old.sender(), old.isSender(), old.oldestRow(), text, time, true);
+    if (++failures >= MAX_FAILURES && lockIndex != 0) {
+      resign();
+      yieldsUntilNanos = host.nanos() + YIELD.toNanos();
+      failures = 0;
+    }
+    host.sleep(Collections.max(List.of(RETRY, error.retryAfter())));
+  }
+
+  /// Stores what was delivered, and releases the lock.
+  private void resign() {
+    long held = lockIndex;
+    try {
+      if (held != 0) {
+        store();
+        keys.unlock(held);
+      }
+    } catch (ClientError e) {
+      host.warn("failed to release the lock of a shared watch; it will expire", e.text());
+    } finally {
+      lockIndex = 0;
+    }
+  }
+
+  private void round() throws InterruptedException {
+    WatchKeys.Content content = keys.read();
+    Position position = content.position();
+    if (position != null) {
+      host.markPositionSeen();
+    }
+    if (content.holder().equals(holder) && host.nanos() - yieldsUntilNanos >= 0) {
+      lockIndex = content.lockIndex();
+      send(content);
+      return;
+    }
+    lockIndex = 0;
+    stored = null;
+    highest = position == null ? highest : Math.max(highest, position.after());
+    if (content.lockIndex() != 0) {
+      List<JsonObject> waiting =
+          position == null ? List.of() : page(position.after(), 1, "").rows();
+      show(content, position, waiting);
+      var _ = keys.await(content.index(), STANDBY_WAIT);
+    } else if (host.nanos() - yieldsUntilNanos >= 0) {
+      keys.tryLock(holder);
+    } else {
+      host.sleep(RETRY);
+    }
+  }
+
+  private void show(
+      WatchKeys.Content content, @Nullable Position position, List<JsonObject> waiting) {
+    Position.Failure error = position == null ? null : position.error();
+    status =
+        new Status(
+            content.sender(),
+            lockIndex != 0,
+            waiting.isEmpty()
+                ? null
+                : OffsetDateTime.parse(waiting.getFirst().text("Time")).toInstant(),
+            error == null ? "" : error.text(),
+            error == null ? "" : error.time(),
+            error != null && error.lasts());
+  }
+
+  private void send(WatchKeys.Content content) {
+    Position found = content.position();
+    Position position = reached;
+    // It equals `reached` after a write whose response was lost.
+    if (position == null
+        || stored == null
+        || found == null
+        || !(found.equals(stored) || found.equals(position))) {
+      position = checked(found, content.test());
+      reached = position;
+      highest = position.after();
+      logIndex = "";
+      stored = found;
+      store();
+    } else {
+      stored = found;
+      if (!lastError.isEmpty()) {
+        store(); // the write of the last round may have failed
+      }
+    }
+    if (lockIndex == 0) {
+      return;
+    }
+
+    boolean hasNotice = position.gap() != null || content.test() != position.tested();
+    ActivityPage page = page(position.after(), ROWS_PER_CALL, hasNotice ? "" : logIndex);
+    show(content, position, page.rows());
+    List<JsonObject> rows = withNotices(page, position, content.test());
+    if (!rows.isEmpty()) {
+      deliver(rows, page.index(), position);
+    }
+    reached =
+        position.delivered(
+            page.next(),
+            page.hasGap() ? page.completeSince() : position.gapSince(),
+            content.test());
+    highest = page.next();
+    logIndex = page.hasMore() ? "" : page.index();
+    if (!rows.isEmpty() || host.nanos() - storedNanos > IDLE_WRITES.toNanos()) {
+      store();
+    }
+    show(content, reached, List.of());
+    if (lockIndex != 0 && host.nanos() - heartbeatNanos >= 0) {
+      heartbeatNanos = host.nanos() + settings.heartbeatInterval().toNanos();
+      host.heartbeat();
+    }
+  }
+
+  private List<JsonObject> withNotices(ActivityPage page, Position position, long test) {
+    List<JsonObject> rows = new ArrayList<>();
+    Position.Gap gap = position.gap();
+    if (gap != null) {
+      rows.add(Notices.gap(gap.id(), gap.reason(), host.now()));
+    } else if (page.hasGap() && !page.completeSince().equals(position.gapSince())) {
+      rows.add(Notices.gap(-1 - position.after(), "the activity log has dropped rows", host.now()));
+    }
+    rows.addAll(page.rows());
+    if (test != 0 && test != position.tested()) {
+      rows.add(Notices.test(-test, settings, host.now()));
+    }
+    return rows;
+  }
+
+  private void deliver(List<JsonObject> rows, String index, Position position) {
+    try {
+      host.deliver(rows, index);
+    } catch (ClientError e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        reached = position.failed(settings.node() + ": " + e.text(), host.now());
+        store();
+      }
+      throw e;
+    }
+  }
+
+  /// Writes the position that was reached, if that differs.
+  private void store() {
+    Position position = reached;
+    if (position != null && !position.equals(stored)) {
+      if (keys.write(position, lockIndex)) {
+        stored = position;
+        storedNanos = host.nanos();
+      } else {
+        lockIndex = 0;
+      }
+    }
+  }
+
+  /// Returns the position from which to continue, with a notice if rows may be missing.
+  private Position checked(@Nullable Position found, long test) {
+    ActivityPage restores =
+        read(parameters("filter", "Kind == restore", "latest", "", "limit", "1"));
+    long end = restores.next();
+    long known = highest <= end ? highest : 0;
+    long restore = restores.rows().isEmpty() ? 0 : restores.rows().getFirst().number("ID");
+    long id = -Notices.micros(host.now());
+    if (found == null) {
+      Position start = Position.at(known == 0 ? end : known, test);
+      return host.hasSeenPosition() || restore != 0
+          ? start.afterGap(
+              start.after(), new Position.Gap(id, "the position of the watch was missing"))
+          : start;
+    }
+    if (found.after() > end) {
+      return found.afterGap(
+          known == 0 ? end : known,
+          new Position.Gap(id, "the position of the watch was ahead of the log"));
+    }
+    if (found.after() < restore) {
+      return found.afterGap(
+          Math.max(known, restore),
+          new Position.Gap(id, "a snapshot has replaced the position of the watch"));
+    }
+    return found;
+  }
+
+  /// @param index of the last response, to wait for new rows; empty not to wait
+  private ActivityPage page(long after, int limit, String index) {
+    SortedMap<String, String> parameters = settings.query().parameters(limit);
+    parameters.put("after", Long.toString(after));
+    if (!index.isEmpty()) {
+      parameters.putAll(parameters("index", index, "wait", SENDER_WAIT.toSeconds() + "s"));
+    }
+    return read(parameters);
+  }
+
+  private ActivityPage read(SortedMap<String, String> parameters) {
+    AgentApi.Reply reply = api.send("GET", "/v1/activity", parameters, "");
+    if (reply.status() != 200 || !(reply.json() instanceof JsonObject page)) {
+      throw new ClientError("the servers have no activity log", reply.status());
+    }
+    return ActivityPage.of(page, reply.index());
+  }
+}

@@ -1,0 +1,66 @@
+package org.consulkv.http.cluster.doctor;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.consulkv.base.text.GoDuration;
+
+/// Judges the watches that send alerts, from what each examined agent reports about its own.
+final class WatchFindings {
+  /// Longer than the lock of a dead sender usually lasts.
+  private static final Duration MAX_LAG = Duration.ofMinutes(1);
+
+  private WatchFindings() {}
+
+  static void add(List<Fact> agents, Report report) {
+    Map<String, Fact> deliveries = new TreeMap<>();
+    Set<String> errors = new TreeSet<>();
+    for (Fact agent : agents) {
+      for (Fact watch : agent.objects("Watches")) {
+        String name = watch.text("Name");
+        String subject = name + " on " + agent.text("Node") + ": ";
+        switch (watch.text("Token")) {
+          case "denied" ->
+              report.add(
+                  Report.Severity.WARNING,
+                  Problem.WATCH_TOKEN,
+                  subject + "its token may not read what it should report");
+          case "unknown" ->
+              report.add(
+                  Report.Severity.WARNING,
+                  Problem.WATCH_TOKEN,
+                  subject + "its token does not exist");
+          default -> {}
+        }
+        if (!watch.text("HandlerProblem").isEmpty()) {
+          report.add(
+              Report.Severity.WARNING,
+              Problem.WATCH_HANDLER,
+              subject + watch.text("HandlerProblem"));
+        }
+        for (Fact delivery : watch.objects("Delivery")) {
+          // An agent that cannot read the keys knows no sender.
+          deliveries.merge(
+              name, delivery, (one, other) -> one.text("Sender").isEmpty() ? other : one);
+          if (delivery.isTrue("Failing")) {
+            errors.add(name + ": " + delivery.text("LastError"));
+          }
+        }
+      }
+    }
+    errors.forEach(it -> report.add(Report.Severity.WARNING, Problem.ALERTS_NOT_DELIVERED, it));
+    deliveries.forEach((name, delivery) -> {
+      report.watch(name, delivery);
+      Duration lag = Duration.ofSeconds(delivery.number("LagMillis") / 1000);
+      if (lag.compareTo(MAX_LAG) > 0) {
+        report.add(
+            Report.Severity.CRITICAL,
+            Problem.ALERTS_NOT_DELIVERED,
+            name + ": an alert has waited for " + GoDuration.format(lag));
+      }
+    });
+  }
+}
