@@ -152,4 +152,29 @@ class ActivityWatchTest {
       throw new UncheckedIOException(e);
     }
   }
+
+  @Test
+  void reportsAMissingHandlerAndATokenThatReadsNothing() throws IOException {
+    String config =
+        """
+        acl { enabled = true, default_policy = "deny", tokens { initial_management = "root" } }
+        watches = [{ type = "activity", args = ["%s/send-alert"] }]
+        """
+            .formatted(folder);
+    try (TestAgent agent = new TestAgent(config)) {
+      Await.until(() -> agent.get("/v1/internal/doctor?token=root").contains("watch-token"));
+
+      assertThat(agent.get("/v1/internal/doctor?token=root"))
+          .contains("watch-handler", folder + "/send-alert does not exist");
+    }
+  }
+
+  @Test
+  void deliversATestAlertThroughASharedWatch() throws IOException {
+    try (TestAgent agent =
+        new TestAgent(watch("cat >> seen").replace("failures", "shared = \"alerts\", failures"))) {
+      assertThat(agent.consul("alert", "test")).contains("The test alert was delivered by ");
+      assertThat(read("seen")).containsOnlyOnce("Test alert of the watch alerts");
+    }
+  }
 }

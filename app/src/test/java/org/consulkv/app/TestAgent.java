@@ -70,7 +70,7 @@ final class TestAgent implements AutoCloseable {
   private final DnsServer dns;
   private final boolean dev;
   private boolean closed;
-  private final AgentWatches watches = new AgentWatches();
+  private final AgentWatches watches;
 
   /// @param settings configuration in HCL; `HTTPS` is replaced by a free port
   TestAgent(String settings) throws IOException {
@@ -115,6 +115,7 @@ final class TestAgent implements AutoCloseable {
 
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
     agent.onReload(http::prepare);
+    watches = new AgentWatches(agent);
     agent.onReload(watches::prepare);
     watches.prepare(config).run();
   }

@@ -91,6 +91,10 @@ Reading visits the failing checks and the health-checked keys, and of the passin
               "Only client agents keep [materialized views and stale"
                   + " answers](../guides/outage.md)."),
           new Topic(
+              "Shared watches",
+              "watch",
+              "Each agent that has a [shared watch](activity.md#shared-watches) reports these."),
+          new Topic(
               "RPC",
               "rpc|client\\.rpc(?!\\.error)",
               "The label `limit_type` is `global/read` or `global/write`."),

@@ -46,4 +46,21 @@ class HttpHandlerTest {
               "X-Key: 2");
     }
   }
+
+  @Test
+  void showsOnlyTheHostOfItsUrlInErrors(@TempDir Path folder) throws IOException {
+    List<String> errors = new ArrayList<>();
+    try (var result = new WatchResult(folder)) {
+      new HttpHandler(
+              "http://me:secret@127.0.0.1:1/hooks/secret?key=secret",
+              "POST",
+              Map.of(),
+              true,
+              Duration.ofSeconds(20),
+              errors::add)
+          .handle("7", result);
+    }
+
+    assertThat(errors).singleElement().asString().contains("127.0.0.1:1").doesNotContain("secret");
+  }
 }
