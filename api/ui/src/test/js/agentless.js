@@ -18,7 +18,7 @@ export function agentlessTests() {
   browserTest("explains an agentless instance, and switches its maintenance mode", async (page, test) => {
     await register(test, 2);
     await visit(page, "services/fax");
-    await see(row(page, "fax-1"), "virtual");
+    await see(row(page, "fax-1"), "no agent");
     await follow(page, "fax-1");
     await see(page.getByRole("region", { name: "Agentless" }), "registered with the cluster");
     await picture(page, "agentless-instance");
@@ -55,10 +55,7 @@ export function agentlessTests() {
     await register(test, 120);
     await agent.put("agent/check/fail/service:fax-99?agentless&note=jammed");
     await visit(page, "nodes");
-    await see(row(page, NODE), "virtual");
-    assert.equal(await row(page, NODE).locator(".badge").count(), 0);
-
-    await follow(page, NODE);
+    await follow(page, "120 instances with no agent");
     await see(page, "120 instances, 1 not passing");
     await see(page.locator("tbody tr").first(), "jammed");
     await picture(page, "agentless-node");
@@ -76,11 +73,35 @@ export function agentlessTests() {
     );
   });
 
+  browserTest("neither names the virtual node nor counts it as a machine", async (page, test) => {
+    await register(test, 2);
+    await agent.put("agent/check/fail/service:fax-1?agentless&note=jammed");
+    await agent.put(`kv/fax/bound?check=${NODE}/service:fax-1`, "1");
+    test.after(() => agent.call("DELETE", "kv/fax/bound"));
+    const machines = (await agent.json("catalog/nodes")).length - 1;
+    const expected = {
+      overview: `on ${machines} node`,
+      nodes: "2 instances with no agent",
+      [`nodes/${NODE}`]: "jammed",
+      "services?node=no+agent": "fax",
+      "services/fax?search=no+agent": "fax-1",
+      [instanceRoute("fax-1")]: "no agent",
+      [instanceRoute("gone")]: "No such instance with no agent",
+      "activity?node=no+agent": "with no agent",
+      "kv/fax/bound?tab=health": "an instance with no agent",
+    };
+    for (const [route, text] of Object.entries(expected)) {
+      await visit(page, route);
+      await see(page, text);
+      assert.doesNotMatch(`${await page.title()} ${await page.locator("body").innerText()}`, /_agentless/, route);
+    }
+  });
+
   browserTest("explains the sessions of the virtual node, and ends one", async (page) => {
     const { ID } = await agent.put("session/create", { Name: "dialer", Node: NODE, TTL: "600s" });
     await agent.put(`kv/fax/line?acquire=${ID}`, "1");
     await visit(page, "kv/fax/line");
-    await see(page.getByRole("region", { name: "Lock" }), "virtual");
+    await see(page.getByRole("region", { name: "Lock" }), "no agent");
     await visit(page, `nodes/${NODE}?tab=sessions`);
     await see(page, "These sessions belong to no agent");
     await press(page, "End dialer");

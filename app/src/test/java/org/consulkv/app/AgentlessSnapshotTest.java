@@ -120,8 +120,7 @@ class AgentlessSnapshotTest {
       long lockedIndex = get(agent, "kv/released").at("/0/ModifyIndex").asLong();
 
       assertThat(agent.consul("snapshot", "save", "-format=consul", file))
-          .contains(
-              "1 agentless instances", "2 sessions of the node _agentless", "1 prepared queries");
+          .contains("1 agentless instances", "2 agentless sessions", "1 prepared queries");
       assertThat(agent.consul("snapshot", "decode", file))
           .doesNotContain("_agentless", "service:web", session)
           .containsPattern("\"Key\":\"deleted\".*\"Type\":\"Tombstone\"");

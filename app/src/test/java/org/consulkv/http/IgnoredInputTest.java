@@ -74,6 +74,7 @@ class IgnoredInputTest {
           "updateCheck?agentless",
           "updateCheck?presence",
           "uiListAgentless?search",
+          "uiListAgentless?unchecked",
           "uiReadFolder?values",
           "uiReadKeyHealth?all",
           "listKeyVersions?recurse",

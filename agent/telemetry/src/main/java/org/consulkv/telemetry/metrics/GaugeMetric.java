@@ -251,7 +251,11 @@ public enum GaugeMetric implements Metric {
       "datacenter",
       "kind"),
   STATE_KV_ENTRIES("state.kv_entries", "keys", "Keys in the key-value store.", "datacenter"),
-  STATE_NODES("state.nodes", "nodes", "Nodes in the catalog.", "datacenter"),
+  STATE_NODES(
+      "state.nodes",
+      "nodes",
+      "Nodes in the catalog, without the virtual node of agentless instances.",
+      "datacenter"),
   STATE_SERVICE_INSTANCES(
       "state.service_instances",
       "instances",

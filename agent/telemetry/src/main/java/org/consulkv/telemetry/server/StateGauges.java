@@ -64,7 +64,7 @@ public final class StateGauges {
     CatalogDigests digests = server.store().digests();
     var gauges = new StateGauges(metrics, server.replica());
     Supplier<Usage> usage = () -> Usage.of(state.get(), digests);
-    gauges.add(GaugeMetric.STATE_NODES, () -> usage.get().nodes(), datacenter);
+    gauges.add(GaugeMetric.STATE_NODES, () -> usage.get().machines(), datacenter);
     gauges.add(GaugeMetric.STATE_SERVICES, () -> usage.get().services(), datacenter);
     gauges.add(
         GaugeMetric.STATE_SERVICE_INSTANCES, () -> usage.get().serviceInstances(), datacenter);

@@ -6,6 +6,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.RetryDelay;
@@ -30,6 +31,8 @@ public final class Activity extends ClientCommand {
   /// Limits the rate of requests in a cluster that changes all the time.
   private static final Duration PAUSE = Duration.ofMillis(250);
 
+  private final Flag agentless =
+      flags.toggle("agentless", "Lists only instances and locks that have no agent");
   private final Flag failures =
       flags.toggle("failures", "Lists only checks that failed and locks that were lost");
   private final Flag filter =
@@ -94,7 +97,7 @@ public final class Activity extends ClientCommand {
     var query =
         new ActivityQuery(
             service.text(),
-            node.text(),
+            agentless.isOn() ? NodeNames.VIRTUAL : node.text(),
             key.isSet() ? key.text() : null,
             filter.text(),
             failures.isOn());
@@ -111,6 +114,9 @@ public final class Activity extends ClientCommand {
       output = some -> printer.print(key.isSet() ? some : busyKeys.fold(some));
     }
     output.accept(rows);
+    if (timeline.page().rows().isEmpty()) {
+      UnknownNames.warnings(client, service.text(), node.text()).forEach(terminal::error);
+    }
     explainOmissions(timeline.page(), client, terminal);
     return follow.isOn() ? follow(timeline, output, terminal) : ExitCode.OK;
   }
@@ -123,6 +129,8 @@ public final class Activity extends ClientCommand {
       throw new CommandError("Error! -limit must be from 1 to " + MAX_LIMIT);
     } else if (follow.isOn() && !until.text().isEmpty()) {
       throw new CommandError("Error! -follow cannot be combined with -until");
+    } else if (agentless.isOn() && node.isSet()) {
+      throw new CommandError("Error! -agentless cannot be combined with -node");
     }
   }
 

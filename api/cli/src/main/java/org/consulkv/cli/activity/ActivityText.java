@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
 /// Describes a row of the activity log in one sentence.
 public final class ActivityText {
-  private static final String AGENTLESS_NODE = "_agentless";
 
   /// The `Kind` of a test alert, whose `To` is the name of the watch.
   public static final String TEST = "test";
@@ -102,7 +102,8 @@ public final class ActivityText {
       case "key" -> key(row);
       case "maintenance" ->
           owner(row, true) + (to.equals("on") ? " entered" : " left") + " maintenance mode";
-      case "instance", "node" -> owner(row, true) + " was " + to;
+      case "instance" -> owner(row, true) + " was " + to;
+      case "node" -> node(row);
       case "lock" -> "The lock on " + key + (row.isTrue("Failure") ? " was lost" : " was released");
       case "leader" -> leader(row);
       case "voters" ->
@@ -124,6 +125,15 @@ public final class ActivityText {
               + ". Writes fail, and further failures are not reported";
       default -> row.text("Kind") + " changed from \"" + from + "\" to \"" + to + "\"";
     };
+  }
+
+  private static String node(JsonObject row) {
+    String to = row.text("To");
+    if (!NodeNames.isVirtual(row.text("Node"))) {
+      return owner(row, true) + " was " + to;
+    }
+    return "Registration without an agent "
+        + (to.equals("registered") ? "came into use" : "is no longer in use");
   }
 
   private static String key(JsonObject row) {
@@ -155,7 +165,7 @@ public final class ActivityText {
     return (startsSentence ? "Instance " : "instance ")
         + id
         + (id.equals(service) ? "" : " of " + service)
-        + (node.equals(AGENTLESS_NODE) ? "" : " on " + node);
+        + (NodeNames.isVirtual(node) ? "" : " on " + node);
   }
 
   private static String change(JsonObject row) {

@@ -45,7 +45,8 @@ public final class CatalogNodes extends ClientCommand {
         "Lists the registered nodes",
         """
         Prints a table with the name, ID, address and datacenter of each node, sorted by
-        name. An empty result is not an error.
+        name. An empty result is not an error. Agentless instances are on no machine:
+        only -service lists them, as "(no agent)" with their own address.
         """,
         "consul catalog nodes -service=web -near=_agent");
   }
@@ -62,6 +63,13 @@ public final class CatalogNodes extends ClientCommand {
     request.paramIfGiven("near", near.text());
     request.paramIfGiven("filter", filter.text());
     List<JsonObject> nodes = new ArrayList<>(request.sendOk().objects());
+    if (!byService
+        && !format.isJson()
+        && nodes.removeIf(NodeNames::isVirtual)
+        && terminal.isScreen()) {
+      terminal.hint(
+          "\"consul catalog services -agentless\" lists the services that have no agent.");
+    }
     if (nodes.isEmpty() && !format.isJson()) {
       terminal.error("No nodes match the given query - try expanding your search.");
       return ExitCode.OK;
@@ -81,9 +89,9 @@ public final class CatalogNodes extends ClientCommand {
     for (JsonObject node : nodes) {
       String id = node.text("ID");
       table.row(
-          node.text("Node"),
+          NodeNames.shown(node),
           id.substring(0, Math.min(SHORT_ID, id.length())),
-          node.text("Address"),
+          address(node),
           node.text("Datacenter"));
     }
     return table.toString();
@@ -93,14 +101,18 @@ public final class CatalogNodes extends ClientCommand {
     Columns table = new Columns().row("Node", "ID", "Address", "DC", "TaggedAddresses", "Meta");
     for (JsonObject node : nodes) {
       table.row(
-          node.text("Node"),
+          NodeNames.shown(node),
           node.text("ID"),
-          node.text("Address"),
+          address(node),
           node.text("Datacenter"),
           pairs(node.object("TaggedAddresses")),
           pairs(node.object(byService ? "NodeMeta" : "Meta")));
     }
     return table.toString();
+  }
+
+  private static String address(JsonObject node) {
+    return node.text(NodeNames.isVirtual(node) ? "ServiceAddress" : "Address");
   }
 
   private static String pairs(JsonObject map) {

@@ -70,7 +70,7 @@ public final class CatalogService extends ClientCommand {
               .toList();
       table.row(
           service.text("ID"),
-          node.text("Node"),
+          NodeNames.shown(node),
           AddressFormat.hostPort(host, (int) service.number("Port")),
           statuses.contains("critical")
               ? "critical"

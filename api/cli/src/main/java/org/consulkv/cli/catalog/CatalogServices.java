@@ -20,6 +20,8 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul catalog services`.
 public final class CatalogServices extends ClientCommand {
+  private final Flag agentless =
+      flags.toggle("agentless", "Lists only the services with instances that have no agent");
   private final Flag node = flags.string("node", "NODE", "Lists only the services of this node");
   private final Flag nodeMeta =
       flags.list(
@@ -52,7 +54,11 @@ public final class CatalogServices extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
 
-    Map<String, Set<String>> found = node.text().isEmpty() ? inCatalog(client) : onNode(client);
+    if (agentless.isOn() && (node.isSet() || nodeMeta.isSet())) {
+      return terminal.fail("-agentless cannot be combined with -node or -node-meta");
+    }
+    String host = agentless.isOn() ? NodeNames.VIRTUAL : node.text();
+    Map<String, Set<String>> found = host.isEmpty() ? inCatalog(client) : onNode(client, host);
     if (format.isJson()) {
       var services = new JsonObject();
       found.forEach((name, all) -> services.put(name, List.copyOf(all)));
@@ -80,9 +86,9 @@ public final class CatalogServices extends ClientCommand {
     return found;
   }
 
-  private Map<String, Set<String>> onNode(Client client) {
+  private static Map<String, Set<String>> onNode(Client client, String host) {
     Map<String, Set<String>> found = new TreeMap<>();
-    Request request = client.get("/v1/catalog/node/" + PercentEncoding.segment(node.text()));
+    Request request = client.get("/v1/catalog/node/" + PercentEncoding.segment(host));
     JsonObject services = request.sendOk().object().object("Services");
     for (String id : services.names()) {
       JsonObject service = services.object(id);

@@ -3,6 +3,7 @@ package org.consulkv.cli.coordinate;
 import java.util.List;
 import java.util.Locale;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
@@ -14,7 +15,6 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.services.Placement;
 
 /// `consul rtt`.
 public final class Rtt extends ClientCommand {
@@ -77,7 +77,7 @@ public final class Rtt extends ClientCommand {
         return Coordinate.of(entry.object("Coord"));
       }
     }
-    if (name.equals(Placement.NODE)) {
+    if (NodeNames.isVirtual(name)) {
       throw new CommandError(
           "The node _agentless is virtual: it is not a machine, and has no coordinate");
     }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.json.JsonObject;
 
@@ -79,7 +80,7 @@ final class CheckListing {
     for (JsonObject check : shown) {
       table.row(
           cell(check, "Status") + (isFlapping(check) ? ",flapping" : ""),
-          cell(check, "Node"),
+          NodeNames.shown(cell(check, "Node")),
           cell(check, "ServiceName"),
           cell(check, "CheckID"),
           HealthText.ago(check.text("Since"), now),

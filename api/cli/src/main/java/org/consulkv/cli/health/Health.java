@@ -63,7 +63,7 @@ public final class Health extends ClientCommand {
         "consul kv health" has the details of keys, and "consul activity" earlier
         failures and their order.
         Standard error names what is below its health threshold, and what the removal
-        brake keeps from being removed.
+        brake keeps from being removed. It warns of agentless instances without a check.
 
         The exit status is 0 if all checks pass, 2 if the worst is a warning, 3 if one
         is critical, and 1 for an error, such as a service without instances.
@@ -84,6 +84,10 @@ public final class Health extends ClientCommand {
     if (result.filtered()) {
       terminal.error("Some checks are not included, because the token may not read them.");
     }
+    (service.isEmpty()
+            ? UncheckedInstances.read(client)
+            : UncheckedInstances.among(result.elements()))
+        .forEach(terminal::error);
     if (watch.isOn()) {
       return follow(result, client, service, terminal);
     }

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.base.text.ProbeTarget;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
@@ -15,6 +16,7 @@ import org.consulkv.cli.json.JsonObject;
 /// validates them.
 final class BindingFlags {
   private final Flag named;
+  private final Flag agentless;
   private final Flag deleteAfter;
   private final Flag probeFrom;
   private final List<Flag> targets;
@@ -23,6 +25,9 @@ final class BindingFlags {
 
   BindingFlags(FlagSet flags) {
     named = flags.list("check", "[NODE/]ID", "Binds the key to an existing check");
+    agentless =
+        flags.list(
+            "agentless-check", "ID", "Binds the key to a check of an instance with no agent");
     deleteAfter =
         flags.string(
             "delete-after", "DURATION", "Deletes the key once it has been critical this long");
@@ -61,11 +66,15 @@ final class BindingFlags {
   }
 
   boolean isSet() {
-    return named.isSet() || deleteAfter.isSet() || probeFrom.isSet() || hasOthersThanNamed();
+    return named.isSet()
+        || agentless.isSet()
+        || deleteAfter.isSet()
+        || probeFrom.isSet()
+        || hasOthersThanNamed();
   }
 
   Request addTo(Request request) {
-    for (String check : named.all()) {
+    for (String check : namedChecks()) {
       request.param(named.name(), check);
     }
     Stream.of(targets, ownValues, List.of(deleteAfter, probeFrom))
@@ -107,10 +116,17 @@ final class BindingFlags {
     }
     JsonObject binding =
         new JsonObject()
-            .put("Checks", named.all().stream().map(BindingFlags::reference).toList())
+            .put("Checks", namedChecks().stream().map(BindingFlags::reference).toList())
             .put("Check", definition);
     probeFrom.copyTo(binding, "ProbeFrom");
     return deleteAfter.isSet() ? binding.put("DeleteAfter", deleteAfter.text()) : binding;
+  }
+
+  /// Each in the form `[NODE/]ID`.
+  private List<String> namedChecks() {
+    return Stream.concat(
+            named.all().stream(), agentless.all().stream().map(id -> NodeNames.VIRTUAL + "/" + id))
+        .toList();
   }
 
   private boolean hasOthersThanNamed() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
@@ -93,8 +94,10 @@ public final class KvHealth extends ClientCommand {
       return output;
     }
     String id = check.text("CheckID");
-    return check.text("Node")
-        + (id.isEmpty() ? "" : "/" + id)
+    String node = check.text("Node");
+    return (NodeNames.isVirtual(node)
+            ? (id + " " + NodeNames.NO_AGENT).strip()
+            : node + (id.isEmpty() ? "" : "/" + id))
         + (output.isBlank() ? "" : ": " + output);
   }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -12,7 +13,6 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.Retry;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.services.Placement;
 
 /// The requests that locks consist of. Reads are consistent, so that the answer of a former leader
 /// is never used.
@@ -209,7 +209,7 @@ final class LockRequests {
             .put("LockDelay", lockDelay.toSeconds() + "s")
             .put("Behavior", behavior);
     if (agentless) {
-      session.put("Node", Placement.NODE);
+      session.put("Node", NodeNames.VIRTUAL);
     }
     Response response = sendOk(client.put("/v1/session/create").jsonBody(session));
     if (response.json() instanceof JsonObject created && !created.text("ID").isEmpty()) {

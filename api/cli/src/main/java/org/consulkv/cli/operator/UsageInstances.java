@@ -89,8 +89,13 @@ public final class UsageInstances extends ClientCommand {
 
   private static String nodes(Map<String, JsonObject> usage) {
     Columns table = new Columns().row("Datacenter", "Count");
-    usage.forEach((name, one) -> table.row(name, one.text("Nodes")));
-    return "Nodes\n" + table.row("Total", sum(usage, "Nodes"));
+    usage.forEach((name, one) -> table.row(name, Long.toString(machines(one))));
+    long total = usage.values().stream().mapToLong(UsageInstances::machines).sum();
+    return "Nodes\n" + table.row("Total", Long.toString(total));
+  }
+
+  private static long machines(JsonObject usage) {
+    return usage.number("Nodes") - usage.number("VirtualNodes");
   }
 
   private String mesh(Map<String, JsonObject> usage) {

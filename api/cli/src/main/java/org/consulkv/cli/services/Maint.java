@@ -3,6 +3,7 @@ package org.consulkv.cli.services;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -123,14 +124,14 @@ public final class Maint extends ClientCommand {
     Placement placement = Placement.of(agentless);
     String ownNode =
         placement == Placement.AGENTLESS
-            ? Placement.NODE
+            ? NodeNames.VIRTUAL
             : client.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
     JsonObject checks =
         placement.read(client.get("/v1/agent/checks").param("filter", IN_MAINTENANCE));
     List<JsonObject> found = new ArrayList<>();
     for (String id : checks.names()) {
       JsonObject check = checks.object(id);
-      String nodeName = check.text("Node").equals(Placement.NODE) ? Placement.NODE : ownNode;
+      String nodeName = NodeNames.isVirtual(check.text("Node")) ? NodeNames.VIRTUAL : ownNode;
       found.add(check.put("Node", nodeName).put("CheckID", id));
     }
     return print(found, terminal);

@@ -1,5 +1,7 @@
 package org.consulkv.cli.services;
 
+import java.util.function.Consumer;
+import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -19,9 +21,6 @@ public enum Placement {
   DEFAULT,
   LOCAL,
   AGENTLESS;
-
-  /// The virtual node of agentless instances and sessions.
-  public static final String NODE = "_agentless";
 
   static Flag declare(FlagSet flags, String description) {
     return flags.toggle("agentless", description);
@@ -46,7 +45,13 @@ public enum Placement {
 
   /// Registers an instance, and returns where it is.
   Placement register(Client client, Request registration, JsonObject service) {
-    Placement actual = sendOk(client, registration.jsonBody(service));
+    return register(client, registration, service, _ -> {});
+  }
+
+  /// @param warnings gets each warning of the agent
+  Placement register(
+      Client client, Request registration, JsonObject service, Consumer<String> warnings) {
+    Placement actual = sendOk(client, registration.jsonBody(service), warnings);
     if (this == AGENTLESS && actual != AGENTLESS) {
       String id = idOf(service);
       try {
@@ -62,7 +67,7 @@ public enum Placement {
 
   /// Sends a change of an existing instance.
   void change(Client client, Request request) {
-    if (sendOk(client, request) != AGENTLESS && this == AGENTLESS) {
+    if (sendOk(client, request, _ -> {}) != AGENTLESS && this == AGENTLESS) {
       throw unsupported("It has changed its local instance instead");
     }
   }
@@ -86,18 +91,19 @@ public enum Placement {
     return id.isEmpty() ? JsonObject.textOf(service.find("Name")) : id;
   }
 
-  private Placement sendOk(Client client, Request request) {
+  private Placement sendOk(Client client, Request request, Consumer<String> warnings) {
     if (this == AGENTLESS) {
       requireSupport(client);
     }
     try (Response response = addTo(request).sendOk()) {
+      response.headers("X-Consul-Warning").forEach(warnings);
       return of(response);
     }
   }
 
   /// Looks up an ID that no instance has, which needs no permission.
   void requireSupport(Client client) {
-    try (Response response = addTo(client.get("/v1/agent/service/" + NODE)).send()) {
+    try (Response response = addTo(client.get("/v1/agent/service/" + NodeNames.VIRTUAL)).send()) {
       response.expect(200, 404);
       if (of(response) != AGENTLESS) {
         throw unsupported("Nothing was changed");

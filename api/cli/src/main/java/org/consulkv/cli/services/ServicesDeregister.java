@@ -18,7 +18,7 @@ import org.consulkv.cli.json.JsonObject;
 public final class ServicesDeregister extends ClientCommand {
   static final String INSTANCE_IDS =
       "Give the ID of an instance on this agent; \"consul catalog service NAME\" lists IDs and"
-          + " nodes. For the node _agentless, give -agentless.";
+          + " nodes. For an instance with no agent, give -agentless.";
 
   private final Flag id =
       flags.string("id", "ID", "ID of the instance; by default, the ID is the service name");

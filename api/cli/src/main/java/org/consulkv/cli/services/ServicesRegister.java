@@ -85,12 +85,13 @@ public final class ServicesRegister extends ClientCommand {
     }
     for (JsonObject service : services) {
       String shown = JsonObject.textOf(service.find("Name"));
+      List<String> warnings = new ArrayList<>();
       Placement placement;
       try {
         placement =
             serviceFlags
                 .placement()
-                .register(client, client.put("/v1/agent/service/register"), service);
+                .register(client, client.put("/v1/agent/service/register"), service, warnings::add);
       } catch (ClientError e) {
         throw new CommandError(
             "Error registering service " + Quoting.go(shown) + ": " + e.text(),
@@ -100,6 +101,7 @@ public final class ServicesRegister extends ClientCommand {
                 : List.of());
       }
       terminal.print("Registered service: " + shown);
+      warnings.forEach(it -> terminal.error("Warning: " + Quoting.go(shown) + ": " + it));
       warnAboutUrls(shown, service, terminal);
       if (placement == Placement.AGENTLESS && Placement.idOf(service).equals(shown)) {
         terminal.hint(

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.activity.UnknownNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.RetryDelay;
@@ -132,6 +133,7 @@ public final class Watch extends ClientCommand {
         var ends = new ActivityWatcher.Ends(client, handler, text.isOn());
         new ActivityWatcher(spec, () -> ends, RetryDelay.REAL, terminal::error)
             .run(() -> {
+              UnknownNames.warnings(client, service.text(), node.text()).forEach(terminal::error);
               terminal.error("Waiting for new activity. Press Ctrl-C to stop.");
               warn(client, terminal);
             });

@@ -54,6 +54,10 @@ public final class AgentlessRequests {
   /// Leaves room for the note that an output was cut.
   private static final int MAX_OUTPUT_BYTES = ResultValidator.MAX_OUTPUT_LENGTH - 128;
 
+  private static final String UNCHECKED =
+      "the instance has no agent and no health check, so it passes even when it is down. Register"
+          + " it again with a check";
+
   private final Agent agent;
   private final Cluster cluster;
   private final LocalChanges changes;
@@ -81,14 +85,45 @@ public final class AgentlessRequests {
         registration::withAge,
         () -> {
           request.markChanged();
-          if (agent.local().service(id).isPresent()) {
-            changes.apply(
-                request,
-                toReplace,
-                () -> agent.registrations().deregisterService(id, request.token()));
-          } else {
-            request.ok();
+          warnIfUnchecked(
+              request,
+              registration,
+              id,
+              () -> {
+                if (agent.local().service(id).isPresent()) {
+                  changes.apply(
+                      request,
+                      toReplace,
+                      () -> agent.registrations().deregisterService(id, request.token()));
+                } else {
+                  request.ok();
+                }
+              });
+        });
+  }
+
+  /// A registration without checks keeps those that the instance has, unless it replaces them, so
+  /// the servers are asked. If that fails, the registration still succeeds, with the warning.
+  private void warnIfUnchecked(
+      ApiRequest request, AgentlessRegistration registered, String id, Runnable then) {
+    if (!registered.checks().isEmpty()) {
+      then.run();
+      return;
+    }
+    CompletableFuture<Boolean> isUnchecked =
+        registered.replacesChecks()
+            ? CompletableFuture.completedFuture(true)
+            : read(request, new Instances(id, ""), QueryOptions.DEFAULT)
+                .thenApply(found ->
+                    found.value().stream().allMatch(it -> Instance.lacksCheck(it.checks())))
+                .exceptionally(_ -> true);
+    request.follow(
+        isUnchecked,
+        warns -> {
+          if (warns) {
+            request.warn(UNCHECKED);
           }
+          then.run();
         });
   }
 

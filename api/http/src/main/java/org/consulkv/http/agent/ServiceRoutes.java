@@ -84,6 +84,7 @@ public final class ServiceRoutes {
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.service(this::register))
                 .describe("registerService", "Register a service")
                 .takes(Parameter.REPLACE_EXISTING_CHECKS)
+                .documentsHeader("X-Consul-Warning")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.SERVICE_DEFINITION),
             routes

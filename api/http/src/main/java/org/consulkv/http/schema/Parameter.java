@@ -217,6 +217,7 @@ public enum Parameter {
   TLS_SKIP_VERIFY("tls-skip-verify", BOOL, "Accepts any certificate in the key's own check."),
   TRY_TLS("try-tls", FLAG, "Also calls the Consul servers with this server's TLS settings."),
   TTL("ttl", STRING, "The time to live, such as \"30s\"."),
+  UNCHECKED("unchecked", FLAG, "Only instances without a health check."),
   UNTIL("until", STRING, "Only rows up to this time, in the same forms as since."),
   VALUES("values", FLAG, "Also searches the values."),
   WAIT(

@@ -83,7 +83,7 @@ public record BrowsingRoutes(ReadHandler reading) {
         .at("/v1/internal/ui/agentless")
         .onBlockingGet(Guard.FILTERED, this::agentless)
         .describe("uiListAgentless", "Read a page of the agentless instances", ApiType.OBJECT)
-        .takes(Parameter.OFFSET, Parameter.SEARCH_INSTANCES);
+        .takes(Parameter.OFFSET, Parameter.SEARCH_INSTANCES, Parameter.UNCHECKED);
     // Named so that an entry of block_endpoints for folders also hides these keys.
     routes
         .at("/v1/internal/ui/folder-health")
@@ -140,7 +140,8 @@ public record BrowsingRoutes(ReadHandler reading) {
     QueryString query = request.query();
     reading.answer(
         request,
-        new AgentlessPage(query.first(Parameter.SEARCH_INSTANCES), offset(query)),
+        new AgentlessPage(
+            query.first(Parameter.SEARCH_INSTANCES), query.has(Parameter.UNCHECKED), offset(query)),
         AGENTLESS);
   }
 

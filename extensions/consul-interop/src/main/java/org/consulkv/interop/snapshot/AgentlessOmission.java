@@ -129,7 +129,7 @@ final class AgentlessOmission {
         instances().size());
     omit(
         report,
-        "sessions of the node " + AgentlessNode.NAME,
+        "agentless sessions",
         "their locks are released or deleted; clients must create new sessions",
         sessions.size());
     omit(

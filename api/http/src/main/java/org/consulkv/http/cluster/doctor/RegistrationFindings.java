@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.state.StateVersion;
+import org.consulkv.state.agentless.AgentlessNode;
 
 /// Judges how services register: their conflicts, and the setting `agentless.enabled`.
 ///
@@ -25,8 +26,9 @@ record RegistrationFindings(Report report) {
               WARNING,
               Problem.SERVICE_ID_CONTESTED,
               id.text("ServiceID")
-                  + " on "
-                  + id.text("Node")
+                  + (AgentlessNode.hasName(id.text("Node"))
+                      ? " (no agent)"
+                      : " on " + id.text("Node"))
                   + " was replaced "
                   + id.number("Count")
                   + " times, last from "
@@ -43,7 +45,7 @@ record RegistrationFindings(Report report) {
                 + " at "
                 + instance.text("Address")
                 + " is on "
-                + String.join(", ", instance.texts("Nodes")));
+                + places(instance.texts("Nodes")));
       }
     }
     if (sources.stream().anyMatch(source -> source.isTrue("Hidden"))) {
@@ -52,6 +54,12 @@ record RegistrationFindings(Report report) {
           "the token may not read the services or nodes of some",
           Examination.adviceForToken(Examination.SERVICE_READ + " and " + Examination.NODE_READ));
     }
+  }
+
+  private static String places(List<String> nodes) {
+    List<String> machines = nodes.stream().filter(it -> !AgentlessNode.hasName(it)).toList();
+    return String.join(", ", machines)
+        + (machines.equals(nodes) ? "" : ", and is also registered with no agent");
   }
 
   /// Client agents may differ from the servers and from each other: programs ask only their own.

@@ -5,6 +5,7 @@ import { filterField, pageOf, pager } from "../components/lists.js";
 import { empty, heading, valueOf } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { MINUTE_MILLIS, count, dateTime, durationMillis, number, timeOfDay } from "../core/format.js";
+import { nodeNamed } from "../core/nodes.js";
 import { encodePath, link, param, route, setParam } from "../core/router.js";
 import { View } from "../core/view.js";
 import { watchKeys } from "../health/failing-keys.js";
@@ -56,6 +57,7 @@ const range = () => (Object.hasOwn(RANGES, param("range")) ? param("range") : DE
 /** The end of the range; undefined while the page follows the present. */
 const until = () => Date.parse(param("until")) || undefined;
 
+const chosenNode = () => nodeNamed(param("node"));
 const isNarrowed = () => ["service", "node", "key"].some(param);
 
 /**
@@ -71,7 +73,7 @@ export default class ActivityPage extends View {
   #timeline = cachedTimeline();
 
   render() {
-    const [service, node, key] = ["service", "node", "key"].map((name) => param(name) || undefined);
+    const [service, node, key] = [param("service"), chosenNode(), param("key")].map((text) => text || undefined);
     const end = until();
     // The health of the present says nothing about a range in the past, so the rows before that range are read, too.
     const times = end ? { until: new Date(end).toISOString() } : { since: range() };
@@ -112,12 +114,12 @@ function selectedFailures({ Failures, Services }) {
   if (param("key")) return [];
   const service = Services.find(({ Name }) => isChosen(Name, param("service")));
   const ofService = service ? [...service.Own, ...service.Nodes.flatMap((node) => node.Own)] : [];
-  return (param("service") ? ofService : Failures).filter(({ Node }) => isChosen(Node, param("node")));
+  return (param("service") ? ofService : Failures).filter(({ Node }) => isChosen(Node, chosenNode()));
 }
 
 /** @param {KeyRow} key */
 const isSelectedKey = ({ Key, Node }) =>
-  !param("service") && Key.startsWith(param("key")) && isChosen(Node, param("node"));
+  !param("service") && Key.startsWith(param("key")) && isChosen(Node, chosenNode());
 
 function controls() {
   const end = until();

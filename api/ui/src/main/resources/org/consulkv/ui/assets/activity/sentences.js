@@ -2,6 +2,7 @@
 import { html, nothing } from "lit";
 import { icon } from "../components/icons.js";
 import { span, timeOfDay } from "../core/format.js";
+import { isVirtual, onNode } from "../core/nodes.js";
 import { link } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { isUnreachable } from "../health/causes.js";
@@ -80,9 +81,15 @@ function ofRow(row, lasted) {
     }
     case "instance":
     case "node":
+      if (Kind === "node" && isVirtual(row.Node)) {
+        const change = To === "registered" ? "came into use" : "is no longer in use";
+        return { mark: mark("services"), text: `Registration without an agent ${change}` };
+      }
       return { mark: mark(Kind === "node" ? "nodes" : "services"), text: html`${subject(row)} was ${To}` };
     case "lock": {
-      const holder = row.Node ? html` by ${node(row.Node)}` : nothing;
+      const holder = row.Node
+        ? html` by ${isVirtual(row.Node) ? `a session ${onNode(row.Node)}` : node(row.Node)}`
+        : nothing;
       const text = html`The lock on ${key(Key)} was ${row.Failure ? "lost" : "released"}${holder}`;
       return { mark: row.Failure ? mark("critical") : mark("lock"), text };
     }
@@ -109,7 +116,7 @@ function subject({ Node, ServiceName, ServiceID }) {
   const instance = html`<a href=${instanceLink(ServiceName, Node, ServiceID)}>${ServiceID}</a>`;
   const service =
     ServiceID === ServiceName ? nothing : html` of <a href=${link("services", ServiceName)}>${ServiceName}</a>`;
-  return html`Instance ${instance}${service} on ${node(Node)}`;
+  return html`Instance ${instance}${service} ${isVirtual(Node) ? onNode(Node) : html`on ${node(Node)}`}`;
 }
 
 /**

@@ -1,6 +1,7 @@
 // Draws lanes as strips on one time axis. The height and outline of a bar show its state, as well as its colour.
 import { html, nothing, svg } from "lit";
 import { DAY_MILLIS, MINUTE_MILLIS, clock, dateTime, span, timeOfDay } from "../core/format.js";
+import { onNode } from "../core/nodes.js";
 import { link } from "../core/router.js";
 import { instanceLink } from "../health/links.js";
 import { displayName, keyLink } from "../kv/keys.js";
@@ -194,8 +195,8 @@ export function laneLink({ kind, name, node, service }) {
   if (kind === "cluster") return html`<a href=${link("servers")}>${name}</a>`;
   if (kind === "node") return html`<a href=${link("nodes", name)} title=${name}>${name}</a>`;
   if (kind === "instance") {
-    return html`<a href=${instanceLink(service, node, name)} title="${name} on ${node}"
-      >${name} <span class="muted">on ${node}</span></a
+    return html`<a href=${instanceLink(service, node, name)} title="${name} ${onNode(node)}"
+      >${name} <span class="muted">${onNode(node)}</span></a
     >`;
   }
   return html`<a href="${keyLink(name)}${kind === "change" ? "?tab=history" : ""}" title=${name}

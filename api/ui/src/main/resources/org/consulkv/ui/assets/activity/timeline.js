@@ -5,6 +5,7 @@
 // that fails throughout has no row, so the failures of the present are added. Periods of different tracks overlap;
 // `worstPeriods` resolves that for the few lanes that are drawn.
 import { durationMillis } from "../core/format.js";
+import { isVirtual } from "../core/nodes.js";
 import { isMaintenance, kindOf } from "../health/checks.js";
 import { completeSince } from "./log.js";
 
@@ -150,7 +151,7 @@ export class Timeline {
         return change(this.#laneOf(row), MAINTENANCE, inMaintenance(From), inMaintenance(To), time);
       case "instance":
       case "node":
-        register(this.#laneOf(row), row, time);
+        if (row.ServiceID || !isVirtual(row.Node)) register(this.#laneOf(row), row, time);
         return undefined;
       case "key":
         if (From || To !== "removed") {

@@ -2,28 +2,17 @@
 import { html, nothing } from "lit";
 import { openDialog } from "../components/dialog.js";
 import { rule, write } from "../core/api.js";
+import { VIRTUAL_NODE, nodeLabel } from "../core/nodes.js";
 import { leaveTo, link } from "../core/router.js";
 
 /** @import { Service } from "./types.js" */
 
-export const VIRTUAL_NODE = "_agentless";
-
 /**
- * An ordinary node may have had the name before it was reserved. That one has an address.
- * @param {string} name
- */
-export const isVirtual = (name, address = "") => name.toLowerCase() === VIRTUAL_NODE && address === "";
-
-/**
- * A link to a node, which marks the virtual one.
+ * A link to a node, or to the list of all that has no agent.
  * @param {string} name
  * @param {string} [address]
  */
-export const nodeLink = (name, address) =>
-  html`<a href=${link("nodes", name)}>${name}</a>${isVirtual(name, address) ? html` ${virtualTag()}` : nothing}`;
-
-export const virtualTag = () =>
-  html`<span class="tag" title="Not a machine: it holds what is registered without an agent">virtual</span>`;
+export const nodeLink = (name, address) => html`<a href=${link("nodes", name)}>${nodeLabel(name, address)}</a>`;
 
 /** @param {unknown} text */
 export const agentlessNotice = (text) => html`<section class="notice" aria-label="Agentless"><p>${text}</p></section>`;

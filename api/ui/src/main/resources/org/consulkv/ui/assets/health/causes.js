@@ -2,8 +2,8 @@
 import { html, nothing } from "lit";
 import { elapsed } from "../components/widgets.js";
 import { count, number } from "../core/format.js";
+import { isVirtual } from "../core/nodes.js";
 import { link } from "../core/router.js";
-import { isVirtual } from "./agentless.js";
 import { checkName, isMaintenance, kindOf, notes, output, statusMark } from "./checks.js";
 import { statusOf } from "./health.js";
 import { instanceLink } from "./links.js";

@@ -2,8 +2,9 @@
 import { html, nothing } from "lit";
 import { copyButton } from "../components/copy.js";
 import { badge, facts, heading, tags } from "../components/widgets.js";
+import { isVirtual } from "../core/nodes.js";
 import { link } from "../core/router.js";
-import { agentlessNotice, deregisterButton, isVirtual, nodeLink } from "./agentless.js";
+import { agentlessNotice, deregisterButton, nodeLink } from "./agentless.js";
 import { checkCards } from "./check-cards.js";
 import { isMaintenance } from "./checks.js";
 import { addressOf } from "./health.js";
@@ -67,7 +68,7 @@ export function instancePage(view, row, all) {
 const explanation = ({ Checks }) =>
   `This instance is registered with the cluster instead of an agent. ${
     Checks.every(isMaintenance)
-      ? "It has no checks, so it stays listed until it is deregistered."
+      ? "It has no checks, so it passes even when it is down, and stays listed until it is deregistered."
       : "The leader runs its checks, and any agent can pass on its heartbeats."
   }`;
 

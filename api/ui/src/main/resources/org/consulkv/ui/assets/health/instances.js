@@ -1,6 +1,7 @@
 // Instances together with their sidecars, as the pages of a service and of a node show them.
 import { html, nothing } from "lit";
 import { badge, tags } from "../components/widgets.js";
+import { nodeLabel } from "../core/nodes.js";
 import { isMaintenance } from "./checks.js";
 import { addressOf, statusOf, worstOf } from "./health.js";
 import { instanceLink } from "./links.js";
@@ -77,7 +78,7 @@ export const searchTexts = ({ Node, Service }) => [
   Service.ID,
   Service.Service,
   Service.Address || Node.Address,
-  Node.Node,
+  nodeLabel(Node.Node, Node.Address),
   ...(Service.Tags ?? []),
   ...Object.entries(Service.Meta ?? {}).map((entry) => entry.join("=")),
 ];

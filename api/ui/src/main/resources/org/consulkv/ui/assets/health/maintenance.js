@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { openDialog } from "../components/dialog.js";
 import { icon } from "../components/icons.js";
 import { rule, write } from "../core/api.js";
+import { onNode } from "../core/nodes.js";
 import { encodePath } from "../core/router.js";
 import { failingFor, notes } from "./checks.js";
 
@@ -47,7 +48,7 @@ export function maintenanceButton(view, subject) {
 const resourceOf = ({ node, service }) => (service ? ["service", service.Service] : ["node", node]);
 
 /** @param {Subject} subject */
-const nameOf = ({ node, service }) => (service ? `${service.ID} on ${node}` : node);
+const nameOf = ({ node, service }) => (service ? `${service.ID} ${onNode(node)}` : node);
 
 /** @param {Subject} subject */
 function openStart(subject) {

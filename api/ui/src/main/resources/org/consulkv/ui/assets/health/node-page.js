@@ -6,9 +6,9 @@ import { tabs } from "../components/tabs.js";
 import { empty, facts, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
+import { WITHOUT_AGENT, isVirtual } from "../core/nodes.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { isVirtual } from "./agentless.js";
 import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
 import { conditionBadge } from "./conditions.js";
@@ -43,7 +43,7 @@ export default class NodePage extends View {
     const virtual = isVirtual(this.path) ? this.#agentless.watch(this) : undefined;
     if (virtual?.data?.Exists) return virtualNodePage(virtual.data, COLUMNS, crumbs());
     if (virtual && virtual.data === undefined) {
-      return html`${heading(this.path, { above: crumbs() })} ${loaded(virtual, () => nothing)}`;
+      return html`${heading(WITHOUT_AGENT, { above: crumbs() })} ${loaded(virtual, () => nothing)}`;
     }
     const name = encodePath(this.path);
     const node = this.watch({ path: `internal/ui/node/${name}`, params: ANY_SERVER });

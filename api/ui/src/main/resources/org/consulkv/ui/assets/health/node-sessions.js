@@ -3,9 +3,9 @@ import { filterField, pagedTable } from "../components/lists.js";
 import { empty, loaded, tags } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
+import { isVirtual } from "../core/nodes.js";
 import { encodePath, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { isVirtual } from "./agentless.js";
 import { effectOnKeys, lockDelay, openEndSession } from "./sessions.js";
 
 /** @import { Session } from "./sessions.js" */

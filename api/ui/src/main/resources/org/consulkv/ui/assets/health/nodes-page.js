@@ -1,10 +1,10 @@
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { filterField, pagedTable } from "../components/lists.js";
 import { empty, heading, loaded } from "../components/widgets.js";
-import { matches } from "../core/format.js";
+import { count, matches } from "../core/format.js";
+import { VIRTUAL_NODE, isVirtual } from "../core/nodes.js";
 import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { isVirtual, virtualTag } from "./agentless.js";
 import { nodeCauses } from "./causes.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
 import { READ_NODES } from "./health.js";
@@ -17,7 +17,7 @@ const COLUMNS = [
   {
     title: "Status",
     style: "narrow",
-    cell: (row) => (isVirtual(row.Name, row.Address) ? virtualTag() : conditionBadge(row)),
+    cell: (row) => conditionBadge(row),
     sortBy: rank,
   },
   {
@@ -27,10 +27,7 @@ const COLUMNS = [
   },
   {
     title: "Address",
-    cell: (row) =>
-      isVirtual(row.Name, row.Address)
-        ? html`<span class="muted">not a machine</span>`
-        : html`<code>${row.Address}</code>`,
+    cell: (row) => html`<code>${row.Address}</code>`,
     sortBy: (row) => row.Address,
   },
   { title: "Cause", style: "wide", cell: nodeCauses },
@@ -42,7 +39,7 @@ const COLUMNS = [
   },
 ];
 
-/** All nodes, the worst first and with their reasons. */
+/** All machines, the worst first and with their reasons. */
 export default class NodesPage extends View {
   render() {
     return html`${heading("Nodes")} ${loaded(watchSummary(this, true), list)}`;
@@ -53,11 +50,17 @@ customElements.define("nodes-page", NodesPage);
 /** @param {Summary} summary */
 function list({ Nodes }) {
   if (Nodes.length === 0) return empty("No nodes", READ_NODES);
-  const found = Nodes.filter((row) => matches(param("search"), [row.Name, row.Address]));
+  const virtual = Nodes.find((row) => isVirtual(row.Name, row.Address));
+  const found = Nodes.filter((row) => row !== virtual && matches(param("search"), [row.Name, row.Address]));
   const shown = found.filter(hasChosenCondition);
   return html`
     ${conditionCounts("Nodes by status", found)}
     <div class="row">${filterField("Search names and addresses")}</div>
     ${shown.length > 0 ? pagedTable(shown, (row) => row.Name, COLUMNS) : empty("No node matches")}
+    ${virtual ? withoutAgent(virtual) : nothing}
   `;
 }
+
+/** @param {NodeRow} virtual */
+const withoutAgent = ({ Instances }) =>
+  html`<p><a href=${link("nodes", VIRTUAL_NODE)}>${count(total(Instances), "instance")} with no agent</a></p>`;

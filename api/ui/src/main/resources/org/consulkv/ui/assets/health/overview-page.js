@@ -5,6 +5,7 @@ import { urgentFindings, watchFindings } from "../cluster/findings.js";
 import { filterField, pageOf, pager } from "../components/lists.js";
 import { empty, heading, loaded } from "../components/widgets.js";
 import { count, matches, number } from "../core/format.js";
+import { nodeLabel } from "../core/nodes.js";
 import { link, param, route } from "../core/router.js";
 import { agent, cluster } from "../core/state.js";
 import { View } from "../core/view.js";
@@ -30,12 +31,13 @@ export default class OverviewPage extends View {
 
   render() {
     const summary = watchSummary(this, false);
-    const { Services = [], NodeCount = 0 } = summary.data ?? {};
+    const { Services = [], NodeCount = 0, MachineCount = 0 } = summary.data ?? {};
     const keys = watchKeys(this);
     const { Critical = 0, Warning = 0, Passing = 0 } = keys.data ?? {};
     const checked = Critical + Warning + Passing;
     const andKeys = checked > 0 ? ` and ${count(checked, "health-checked key")}` : "";
-    const size = `${count(Services.length, "service")} on ${count(NodeCount, "node")}${andKeys} in ${route.datacenter}`;
+    const onNodes = MachineCount > 0 ? ` on ${count(MachineCount, "node")}` : "";
+    const size = `${count(Services.length, "service")}${onNodes}${andKeys} in ${route.datacenter}`;
     const parts = { below: size, actions: filterField("Search names and output") };
     /** @param {Summary} catalog */
     const show = (catalog) => overview(catalog, keys, this.#recent.render(this, catalog.Failures, keys.data?.Keys));
@@ -75,7 +77,8 @@ function overview(summary, keys, recent) {
 function problems({ Services, Nodes }, failingKeys, knowsAllKeys) {
   const [search, status] = ["search", "status"].map(param);
   /** @param {Row} row */
-  const isFound = ({ Name, Own }) => matches(search, [Name, ...Own.flatMap((it) => [it.Node, it.Name, it.Output])]);
+  const isFound = ({ Name, Own }) =>
+    matches(search, [Name, ...Own.flatMap((it) => [nodeLabel(it.Node), it.Name, it.Output])]);
   /** @param {ServiceRow} row */
   const isListed = (row) => status || search || row.Own.length > 0 || row.Condition === "down";
   const services = Services.filter((row) => isListed(row) && hasChosenCondition(row) && isFound(row));

@@ -5,6 +5,7 @@ import { tabs } from "../components/tabs.js";
 import { empty, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { count, matches, number } from "../core/format.js";
+import { onNode } from "../core/nodes.js";
 import { encodePath, link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
@@ -102,7 +103,7 @@ export default class ServicePage extends View {
     const row = rows.find(({ Node, Service }) => Node.Node === param("node") && Service.ID === param("instance"));
     if (row) return instancePage(this, row, rows);
     return html`${heading(param("instance"), { above: instanceCrumbs(this.path) })}
-    ${whenLoaded(() => empty(`No such instance on ${param("node")}`, this.#needs))}`;
+    ${whenLoaded(() => empty(`No such instance ${onNode(param("node"))}`, this.#needs))}`;
   }
 
   get #needs() {

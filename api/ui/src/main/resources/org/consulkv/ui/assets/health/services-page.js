@@ -2,6 +2,7 @@ import { html, nothing } from "lit";
 import { filterField, pagedTable } from "../components/lists.js";
 import { empty, heading, loaded, tags } from "../components/widgets.js";
 import { count, matches } from "../core/format.js";
+import { nodeLabel } from "../core/nodes.js";
 import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import { mainCause, nodeSentence, serviceCauses } from "./causes.js";
@@ -42,7 +43,7 @@ function list({ Services, Nodes, NodeCount }) {
   const [search, tag, node] = ["search", "tag", "node"].map(param);
   // A whole name means that node alone: web-1, and not web-10.
   const named = Nodes.filter(({ Name }) => Name === node);
-  const nodes = new Set(named.length > 0 ? named : Nodes.filter(({ Name }) => matches(node, [Name])));
+  const nodes = new Set(named.length > 0 ? named : Nodes.filter(({ Name }) => matches(node, [nodeLabel(Name)])));
   const found = Services.filter(
     (row) =>
       matches(search, [row.Name, ...(row.Sidecars ?? [])]) &&

@@ -19,6 +19,7 @@
  * @typedef {object} Summary
  * @property {NodeRow[]} Nodes all, or those with failing checks
  * @property {number} NodeCount of all nodes
+ * @property {number} MachineCount the same without the virtual node
  * @property {ServiceRow[]} Services
  * @property {Failure[]} Failures
  */

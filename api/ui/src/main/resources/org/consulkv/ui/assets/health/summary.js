@@ -2,7 +2,7 @@
 
 import { compare } from "../components/lists.js";
 
-import { isVirtual } from "./agentless.js";
+import { isVirtual } from "../core/nodes.js";
 import { isMaintenance } from "./checks.js";
 import { ANY_SERVER, statusOf, worstFirst } from "./health.js";
 import { LOST, watchLostServers } from "./lost-servers.js";
@@ -99,6 +99,7 @@ function parse(text) {
   const { Nodes, Services, Failures } = summary;
   /** @type {(positions: number[]) => Failure[]} */
   const failuresAt = (positions) => worstFirst(positions.map((at) => Failures[at]));
+  summary.MachineCount = summary.NodeCount - (summary.HasVirtualNode ? 1 : 0);
   for (const node of Nodes) {
     const failures = failuresAt(node.Failures);
     Object.assign(node, { Failures: failures, Own: failures.filter((check) => !check.ServiceID), Affected: [] });

@@ -6,8 +6,9 @@ import { empty, heading } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
 import { count, number } from "../core/format.js";
+import { WITHOUT_AGENT } from "../core/nodes.js";
 import { param } from "../core/router.js";
-import { VIRTUAL_NODE, agentlessNotice, virtualTag } from "./agentless.js";
+import { agentlessNotice } from "./agentless.js";
 import { ANY_SERVER } from "./health.js";
 import { withSidecars } from "./instances.js";
 
@@ -46,10 +47,10 @@ export class AgentlessQuery {
 export function virtualNodePage(page, columns, above) {
   const below = `${count(page.Instances, "instance")}, ${number(page.Failing)} not passing`;
   return html`
-    ${heading(html`${VIRTUAL_NODE} ${virtualTag()}`, { above, below })}
+    ${heading(WITHOUT_AGENT, { above, below })}
     ${agentlessNotice(
-      `This node is not a machine. It holds the instances and sessions that are registered with the cluster instead of
-      an agent. The leader runs their checks, and the failure of an agent or of a single server does not affect them.`,
+      `These instances and sessions have no agent: they are registered with the cluster.
+      The leader runs their checks, and the failure of an agent or of a single server does not affect them.`,
     )}
     ${tabs([
       { id: "instances", title: "Instances", show: () => instanceList(page, columns) },

@@ -5,6 +5,7 @@ import { openDialog } from "../components/dialog.js";
 import { elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js";
 import { fetchJson, rule, write } from "../core/api.js";
 import { matches, shortDuration } from "../core/format.js";
+import { isVirtual, nodeLabel, nodeNamed } from "../core/nodes.js";
 import { encodePath, link, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
@@ -77,7 +78,13 @@ customElements.define("key-health", KeyHealth);
 
 /** @param {KeyCheck} check */
 const nameOf = ({ Role, Type, Target, CheckID, Node }) =>
-  Role !== "own" ? CheckID || Node : Type === "ttl" ? "Heartbeats" : `${Type.toUpperCase()} ${Target ?? ""}`;
+  Role !== "own" ? CheckID || nodeLabel(Node) : Type === "ttl" ? "Heartbeats" : `${Type.toUpperCase()} ${Target ?? ""}`;
+
+/** @param {string} node */
+const placeOf = (node) =>
+  isVirtual(node)
+    ? html`an instance with <a href=${link("nodes", node)}>${nodeLabel(node)}</a>`
+    : html`<a href="${link("nodes", node)}?tab=checks">${node}</a>`;
 
 /**
  * @param {KeyCheck} check
@@ -92,9 +99,10 @@ function card(check, remove) {
     ServiceName: "",
     Notes: Definition?.Notes ?? "",
   });
-  if (Role === "inherited" && check.Status === "passing") return checkCard(detailed, `inherited from ${Node}`);
+  if (Role === "inherited" && check.Status === "passing")
+    return checkCard(detailed, `inherited from ${nodeLabel(Node)}`);
   const origin = { own: "Own check on", named: "Check on", inherited: "Inherited from" }[Role];
-  const place = check.ProbeFrom ? "the servers" : html`<a href="${link("nodes", Node)}?tab=checks">${Node}</a>`;
+  const place = check.ProbeFrom ? "the servers" : placeOf(Node);
   const footer = html`<div class="row">
     <p class="grow muted">
       ${origin} ${place}${Definition?.TTL ? `. It needs a heartbeat every ${shortDuration(Definition.TTL)}.` : nothing}
@@ -165,7 +173,7 @@ function openAttach(key, health) {
       const text = (/** @type {string} */ name) => String(form.get(name) ?? "").trim() || undefined;
       const Check = kind === "TTL" ? { TTL: text("ttl") } : { [kind]: text("target"), Interval: text("interval") };
       const ProbeFrom = text("probeFrom");
-      const named = { Node: text("node") ?? "", CheckID: text("check") ?? "" };
+      const named = { Node: nodeNamed(text("node") ?? ""), CheckID: text("check") ?? "" };
       await rebind(key, adoption, (binding) => ({
         ...binding,
         ...(kind ? { Check, ProbeFrom, CheckNode: undefined } : { Checks: [...(binding.Checks ?? []), named] }),
@@ -199,10 +207,14 @@ function ownFields(kind) {
 function namedFields(dialog, node, onNode) {
   /** @type {string[]} */
   const nodes =
-    dialog.watch({ path: "catalog/nodes", pollMillis: 60_000 }).data?.map((/** @type {any} */ { Node }) => Node) ?? [];
+    dialog
+      .watch({ path: "catalog/nodes", pollMillis: 60_000 })
+      .data?.map((/** @type {any} */ { Node }) => nodeLabel(Node)) ?? [];
   /** @type {{ CheckID: string, Name: string }[]} */
   const checks =
-    (nodes.includes(node) && dialog.watch({ path: `health/node/${encodePath(node)}`, pollMillis: 60_000 }).data) || [];
+    (nodes.includes(node) &&
+      dialog.watch({ path: `health/node/${encodePath(nodeNamed(node))}`, pollMillis: 60_000 }).data) ||
+    [];
   return html`
     <label>Node <input name="node" list="check-nodes" autocomplete="off" required @input=${onNode} /></label>
     <label>Check ID <input name="check" list="check-ids" autocomplete="off" required /></label>

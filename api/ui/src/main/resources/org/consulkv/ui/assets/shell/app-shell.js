@@ -5,6 +5,7 @@ import { checkbox } from "../components/lists.js";
 import { badge, elapsed, heading, problem, valueOf } from "../components/widgets.js";
 import { DAY_MILLIS, dateTime } from "../core/format.js";
 import { liveQueries, setLacksLeader } from "../core/live.js";
+import { WITHOUT_AGENT, isVirtual } from "../core/nodes.js";
 import { link, route } from "../core/router.js";
 import { agent, cluster, prefers, togglePreference, token } from "../core/state.js";
 import { View } from "../core/view.js";
@@ -50,7 +51,8 @@ export class AppShell extends View {
     this.#isMenuOpen = false;
     this.#page = nothing;
     this.#focusPage();
-    document.title = [path.replace(/\/edit$/, ""), section?.title, datacenter, "consul-kv"].filter(Boolean).join(" · ");
+    const subject = section?.id === "nodes" && isVirtual(path) ? WITHOUT_AGENT : path.replace(/\/edit$/, "");
+    document.title = [subject, section?.title, datacenter, "consul-kv"].filter(Boolean).join(" · ");
     const [loading] = await Promise.allSettled([section?.load(path)]);
     if (id !== this.#routeId) return;
     if (loading.status === "rejected") {

@@ -17,6 +17,7 @@ import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.activity.Subject;
 import org.consulkv.state.activity.Transition;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.radix.WatchSet;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -87,9 +88,26 @@ public final class AgentlessLog {
           && !subject.serviceId().isEmpty()
           && throttle.tryAcquire()) {
         log(row.transition());
+        warnIfUnchecked(snapshot, row.transition());
       }
     }
     return rows.hasNext() ? Duration.ZERO : PAUSE;
+  }
+
+  private void warnIfUnchecked(Snapshot snapshot, Transition change) {
+    Subject subject = change.subject();
+    var id = AgentlessNode.scoped(subject.serviceId());
+    if (change.to().equals(Transition.REGISTERED)
+        && snapshot.first(CatalogTables.SERVICE_ID, id, WatchSet.NONE).isPresent()
+        && AgentlessOperations.Instance.lacksCheck(
+            snapshot.all(CatalogTables.CHECK_NODE_SERVICE, id, WatchSet.NONE).toList())) {
+      log.atWarn()
+          .addKeyValue("service", subject.serviceId())
+          .addKeyValue("name", subject.service())
+          .log(
+              "agentless instance has no health check, so it passes even when it is down; register"
+                  + " it with a check");
+    }
   }
 
   private void log(Transition change) {

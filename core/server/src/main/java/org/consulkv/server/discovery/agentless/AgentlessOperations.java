@@ -48,6 +48,11 @@ public final class AgentlessOperations {
     public Instance {
       checks = List.copyOf(checks);
     }
+
+    /// Whether an instance with these checks can never fail. Maintenance mode is no health check.
+    public static boolean lacksCheck(List<Check> checks) {
+      return checks.stream().allMatch(check -> Check.isMaintenance(check.id()));
+    }
   }
 
   /// The instance with an id, those of a service, or all if both are empty.

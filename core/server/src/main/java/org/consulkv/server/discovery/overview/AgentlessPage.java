@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.discovery.agentless.AgentlessOperations;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.discovery.catalog.CatalogRead;
 import org.consulkv.server.discovery.catalog.HealthDetails.DetailedHealth;
@@ -33,7 +34,9 @@ import org.consulkv.state.radix.WatchSet;
 /// failing checks come first, the critical ones before the others.
 ///
 /// @param search a part of the ID, the name, the address or a tag, in any case; empty for all
-public record AgentlessPage(String search, long offset) implements CatalogRead<AgentlessPage.Rows> {
+/// @param onlyUnchecked whether to leave out the instances that have a health check
+public record AgentlessPage(String search, boolean onlyUnchecked, long offset)
+    implements CatalogRead<AgentlessPage.Rows> {
   static final int ROWS = 100;
   private static final int MAX_SEARCH_CHARS = 256;
 
@@ -107,7 +110,9 @@ public record AgentlessPage(String search, long offset) implements CatalogRead<A
     for (Service instance = all.next(); instance != null; instance = all.next()) {
       if (CatalogPermissions.mayRead(caller, instance)) {
         instances++;
-        if (matches(state, instance)) {
+        if (matches(state, instance)
+            && (!onlyUnchecked
+                || AgentlessOperations.Instance.lacksCheck(checksOf(state, instance)))) {
           Boolean failure = isCritical.get(instance.id());
           (failure == null ? passing : failure ? critical : troubled).add(instance);
         }

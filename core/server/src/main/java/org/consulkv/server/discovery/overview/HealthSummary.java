@@ -119,6 +119,7 @@ public final class HealthSummary {
       JsonMapping.of(HealthSummary.class)
           .computed("Nodes", NODE.list(), it -> List.copyOf(it.nodes.values()))
           .computed("NodeCount", INT32, it -> it.nodeCount)
+          .computed("HasVirtualNode", FLAG, it -> it.hasVirtualNode, OMIT_EMPTY)
           .computed("Services", SERVICE.list(), it -> List.copyOf(it.services.values()))
           .computed("Failures", FAILURE.list(), it -> it.failing);
 
@@ -127,6 +128,9 @@ public final class HealthSummary {
   private final List<Failure> failing = new ArrayList<>();
   private final Authorizer caller;
   private final int nodeCount;
+
+  /// Whether [#nodeCount] includes the virtual node.
+  private final boolean hasVirtualNode;
 
   private record Failure(Check check, long sinceMillis) {}
 
@@ -198,6 +202,9 @@ public final class HealthSummary {
 
   HealthSummary(Snapshot state, Authorizer caller, CatalogDigests digests, boolean brief) {
     this.caller = caller;
+    hasVirtualNode =
+        AgentlessNode.of(state).isPresent()
+            && caller.allows(Resource.NODE, Access.READ, AgentlessNode.NAME);
     boolean seesAllNodes = caller.allows(Resource.NODE, Access.READ);
     if (brief) {
       addFailingNodes(state);

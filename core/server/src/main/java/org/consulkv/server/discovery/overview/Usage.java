@@ -1,5 +1,7 @@
 package org.consulkv.server.discovery.overview;
 
+import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
+
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -9,6 +11,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogDigests.Totals;
 import org.consulkv.state.catalog.CatalogTables;
@@ -20,12 +23,14 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// @param connectServiceInstances the number of proxies, gateways and native instances by kind
 /// @param billableServiceInstances the instances that are neither proxies, gateways nor servers
+/// @param virtualNodes 1 if the nodes include that of the agentless instances, and otherwise 0
 public record Usage(
     int services,
     int serviceInstances,
     Kinds connectServiceInstances,
     int billableServiceInstances,
-    int nodes) {
+    int nodes,
+    int virtualNodes) {
   private static final String NATIVE = "connect-native";
 
   /// The number of instances of each kind.
@@ -55,7 +60,8 @@ public record Usage(
           .field("ServiceInstances")
           .field("ConnectServiceInstances", Kinds.JSON)
           .field("BillableServiceInstances")
-          .field("Nodes");
+          .field("Nodes")
+          .field("VirtualNodes", JsonTypes.INT32, OMIT_EMPTY);
 
   public static Usage of(Snapshot state, CatalogDigests digests) {
     Totals totals = digests.totals(state);
@@ -68,7 +74,13 @@ public record Usage(
         totals.instances(_ -> true),
         Kinds.of(totals),
         instances(totals, "") - (int) servers,
-        digests.nodeCount(state));
+        digests.nodeCount(state),
+        AgentlessNode.of(state).isPresent() ? 1 : 0);
+  }
+
+  /// The number of nodes that stand for a machine.
+  public int machines() {
+    return nodes - virtualNodes;
   }
 
   private static int instances(Totals totals, String kind) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Registrant;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
@@ -51,5 +53,20 @@ class AgentlessLogTest {
       web.start("a" + i, Duration.ZERO);
     }
     assertThat(lines()).hasSize(101).last().asString().startsWith("suppressed=20 ");
+  }
+
+  @Test
+  void warnsOfAnInstanceWithoutACheck() {
+    log.start();
+    web.node
+        .run(
+            new AgentlessRegistration(
+                Optional.of(AgentlessServer.instance("a", "10.0.0.1")),
+                List.of(),
+                false,
+                Registrant.UNKNOWN,
+                Duration.ZERO))
+        .join();
+    assertThat(lines()).hasSize(2).last().asString().contains("service=a", "has no health check");
   }
 }

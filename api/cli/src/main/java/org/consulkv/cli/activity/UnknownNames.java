@@ -1,0 +1,76 @@
+package org.consulkv.cli.activity;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.base.text.Choices;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonObject;
+
+/// Warns of a service or node that a selection of activity names, but that the token sees neither
+/// in the catalog nor in any row of the log. Such a selection is silent for ever if the name is
+/// mistyped or the token may not read it. It is no error, because the name may be registered later.
+public final class UnknownNames {
+  private UnknownNames() {}
+
+  /// Returns one line for each unknown name. A failed lookup is a line too, and is not retried.
+  ///
+  /// @param service empty if none is selected
+  /// @param node empty if none is selected
+  public static List<String> warnings(Client client, String service, String node) {
+    Client lookups = client.forHints();
+    List<String> lines = new ArrayList<>();
+    try {
+      if (!service.isEmpty()
+          && !hasInstance(lookups, service)
+          && !hasRow(lookups, "service", service)) {
+        lines.add(
+            "Warning: the token sees no instance and no activity of the service "
+                + Quoting.go(service)
+                + ". Check the name, and that the token has service:read and node:read."
+                + similarService(lookups, service));
+      }
+      if (!node.isEmpty() && !hasNode(lookups, node) && !hasRow(lookups, "node", node)) {
+        lines.add(
+            "Warning: the token sees no node "
+                + Quoting.go(node)
+                + " and no activity of it. Check the name, and that the token has node:read.");
+      }
+    } catch (ClientError e) {
+      lines.add("Failed to check that the selected service or node exists: " + e.text());
+    }
+    return lines;
+  }
+
+  private static boolean hasInstance(Client client, String service) {
+    try (Response response =
+        client.get("/v1/catalog/service/" + PercentEncoding.segment(service)).sendOk()) {
+      return response.nextElement() != null;
+    }
+  }
+
+  /// The filter leaves out the instances. The route also accepts an ID, which selects no rows.
+  private static boolean hasNode(Client client, String node) {
+    Request request = client.get("/v1/catalog/node/" + PercentEncoding.segment(node));
+    return request.param("filter", "ID == \"\"").sendOk().json() instanceof JsonObject found
+        && FoldedName.same(found.object("Node").text("Node"), node);
+  }
+
+  /// Considers the whole log, whatever else the selection asks for.
+  private static boolean hasRow(Client client, String parameter, String name) {
+    Request request = client.get("/v1/activity").param("limit", "1").param(parameter, name);
+    return !ActivityPage.read(request).rows().isEmpty();
+  }
+
+  private static String similarService(Client client, String name) {
+    return Choices.nearest(name, client.get("/v1/catalog/services").sendOk().object().names())
+        .filter(nearest -> !FoldedName.same(nearest, name))
+        .map(nearest -> " Did you mean " + Quoting.go(nearest) + "?")
+        .orElse("");
+  }
+}

@@ -1,0 +1,77 @@
+package org.consulkv.cli.health;
+
+import java.util.List;
+import org.consulkv.cli.catalog.NodeNames;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonObject;
+
+/// Warns of agentless instances without a check. They have no node check either, so they pass for
+/// ever, and no list of checks shows them.
+final class UncheckedInstances {
+  private static final int NAMED = 5;
+
+  private UncheckedInstances() {}
+
+  /// Returns the warning for all services, if any. A failure is a line too, because the checks are
+  /// still valid.
+  static List<String> read(Client client) {
+    try (Response response =
+        client.get("/v1/internal/ui/agentless").param("unchecked", "").send()) {
+      // 404 is Consul or a release before 2.1, and 403 a blocked endpoint.
+      if (response.status() == 404 || response.status() == 403) {
+        return List.of();
+      }
+      response.expect(200);
+      JsonObject page = response.requiredObject();
+      List<JsonObject> rows = page.objects("Rows");
+      List<String> ids = idsAmong(rows);
+      // Release 2.1 ignores the parameter, so its total is that of all instances.
+      return warning(ids, ids.size() == rows.size() ? page.number("Total") : ids.size());
+    } catch (ClientError e) {
+      return List.of("Failed to look for instances without a health check: " + e.text());
+    }
+  }
+
+  /// Returns the warning for the instances of one service, if any.
+  static List<String> among(List<JsonObject> instances) {
+    List<String> ids = idsAmong(instances);
+    return warning(ids, ids.size());
+  }
+
+  private static List<String> idsAmong(List<JsonObject> instances) {
+    return instances.stream()
+        .filter(it -> NodeNames.isVirtual(it.object("Node")))
+        .filter(it ->
+            it.objects("Checks").stream()
+                .allMatch(check -> check.text("CheckID").startsWith("_service_maintenance:")))
+        .map(it -> describe(it.object("Service")))
+        .toList();
+  }
+
+  private static String describe(JsonObject service) {
+    String id = service.text("ID");
+    String name = service.text("Service");
+    return HealthText.oneLine(id.equals(name) ? id : id + " of " + name);
+  }
+
+  private static List<String> warning(List<String> ids, long total) {
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    List<String> named = ids.stream().limit(NAMED).toList();
+    return List.of(
+        "Warning: "
+            + (total == 1
+                ? "1 instance has no agent and no health check, so it passes even when it is down: "
+                : total
+                    + " instances have no agent and no health check, so they pass even when they"
+                    + " are down: ")
+            + String.join(", ", named)
+            + (total > named.size() ? " and " + (total - named.size()) + " more" : "")
+            + ". Register "
+            + (total == 1 ? "it" : "them")
+            + " again with a check.");
+  }
+}
