@@ -320,7 +320,8 @@ final class FakeAgent implements Agent {
             false,
             0,
             0,
-            0);
+            0,
+            List.of());
     return new Diagnostics() {
       @Override
       public String loading() {
