@@ -30,11 +30,9 @@ class AgentlessWordsTest {
 
   private void registerWithCheck(String id, String status) {
     String body =
-        "{'Name':'web','ID':'%s','Address':'10.0.0.5','Check':{'TTL':'1h','Status':'%s'}}";
-    assertThat(
-            agent.put(
-                "/v1/agent/service/register?agentless",
-                body.formatted(id, status).replace('\'', '"')))
+        "{'Name':'web','ID':'%s','Address':'10.0.0.5','Check':{'TTL':'1h','Status':'%s'}}"
+            .formatted(id, status);
+    assertThat(agent.put("/v1/agent/service/register?agentless", body.replace('\'', '"')))
         .startsWith("200");
   }
 
