@@ -38,7 +38,6 @@ import org.consulkv.config.api.WatchConfig;
 import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
 import org.consulkv.runtime.diagnostics.WatchProbe;
@@ -70,7 +69,8 @@ final class AgentWatches implements AutoCloseable {
   /// lock.
   private volatile List<RunningSharedWatch> sharedWatches = List.of();
 
-  private volatile List<WatchProbe.Watch> unsharedWatches = List.of();
+  /// The activity watches that are not shared, or could not be started.
+  private volatile List<WatchProbe.Watch> otherWatches = List.of();
 
   private final RunningAgent agent;
 
@@ -94,7 +94,7 @@ final class AgentWatches implements AutoCloseable {
       all.add(
           new WatchProbe.Watch(watch.config.sharing().name(), watch.config, watch.token, delivery));
     }
-    all.addAll(unsharedWatches);
+    all.addAll(otherWatches);
     return all;
   }
 
@@ -165,8 +165,13 @@ final class AgentWatches implements AutoCloseable {
       }
     }
     replaceActivityWatches(ofActivity, clients);
-    unsharedWatches = List.copyOf(described);
     replaceSharedWatches(shared, tokens, clients);
+    for (WatchConfig watch : shared) {
+      if (sharedWatches.stream().noneMatch(it -> it.config.equals(watch))) {
+        described.add(new WatchProbe.Watch(watch.sharing().name(), watch, "", null));
+      }
+    }
+    otherWatches = List.copyOf(described);
   }
 
   /// An unchanged watch keeps running. A changed one starts again from the position in the store.
@@ -202,17 +207,6 @@ final class AgentWatches implements AutoCloseable {
               ActivityWatcher.query(spec(watch)),
               errors -> handler(watch, errors::accept));
       started.start();
-      AsyncErrors.report(
-          agent
-              .watchProbe()
-              .readsNothing(watch, token)
-              .thenAccept(readsNothing -> {
-                if (readsNothing) {
-                  started.warn(
-                      "a shared watch will send no alerts",
-                      "its token may not read what it should report");
-                }
-              }));
       return Optional.of(started);
     } catch (ClientError e) {
       logInvalidHandler(e);
@@ -415,7 +409,7 @@ final class AgentWatches implements AutoCloseable {
     stopRestartable();
     activityWatches.forEach(it -> it.thread.interrupt());
     activityWatches.clear();
-    unsharedWatches = List.of();
+    otherWatches = List.of();
     sharedWatches.forEach(RunningSharedWatch::close);
     sharedWatches = List.of();
   }

@@ -180,10 +180,6 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
   }
 
   private void sendHeartbeat() {
-    if (agent.watchProbe().readsNothing(config, token).join()) {
-      heartbeatFailed("the token of the watch may not read what it should report");
-      return;
-    }
     JsonObject body =
         new JsonObject()
             .put("Watch", config.sharing().name())
@@ -194,6 +190,11 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
     } catch (IOException e) {
       heartbeatFailed(FileErrors.describe(e));
     }
+  }
+
+  @Override
+  public boolean readsNothing() {
+    return agent.watchProbe().readsNothing(config, token).join();
   }
 
   @Override

@@ -172,10 +172,11 @@ class SharedWatchTest {
   }
 
   @SeededTest(runs = 1)
-  void reportsOneGapForEachPositionThatIsMissingInvalidOrAhead(Gen gen) {
+  void reportsOneGapForEachPositionThatIsMissingInvalidOlderOrAhead(Gen gen) {
     run(
         gen,
         alerts -> {
+          Bytes first = alerts.operator.require(Request.get(POSITION + "?raw")).body();
           alerts.fail(30);
           int gaps = 0;
           for (Request damage :
@@ -183,6 +184,9 @@ class SharedWatchTest {
                   Request.delete(POSITION),
                   Request.delete("/v1/kv/_watches/?recurse"),
                   Request.put(POSITION, "nonsense"),
+                  Request.put(POSITION, "{\"After\":0}"),
+                  Request.put(POSITION, "{\"After\":5}"),
+                  Request.put(POSITION, first),
                   Request.put(POSITION, "{\"After\":999999999999999999}"))) {
             alerts.assertEachOnce(ofSeconds(10));
             alerts.operator.require(damage);
@@ -199,7 +203,7 @@ class SharedWatchTest {
   }
 
   @SeededTest(runs = 2)
-  void reportsOneGapAfterARestoreAndRepeatsNothing(Gen gen) {
+  void reportsOneGapAfterARestoreAndNeitherRepeatsNorLosesARow(Gen gen) {
     run(
         gen,
         alerts -> {
@@ -208,8 +212,12 @@ class SharedWatchTest {
           Bytes snapshot = alerts.operator.require(Request.get("/v1/snapshot")).body();
           alerts.fail(5);
           alerts.assertEachOnce(ofSeconds(5));
+          alerts.receiver.setUnreachableFrom(_ -> true);
+          alerts.fail(5);
           alerts.operator.require(Request.put("/v1/snapshot", snapshot));
           alerts.fail(5);
+          alerts.operator.sleep(ofSeconds(30));
+          alerts.receiver.setUnreachableFrom(_ -> false);
 
           alerts.assertEachOnce(ofSeconds(60));
           assertThat(alerts.gaps()).isOne();
@@ -232,6 +240,19 @@ class SharedWatchTest {
 
           assertThat(alerts.received()).containsExactly("c5");
           assertThat(alerts.gaps()).isOne();
+        });
+  }
+
+  @SeededTest(runs = 1)
+  void replacesALockThatWouldNeverExpire(Gen gen) {
+    run(
+        gen,
+        alerts -> {
+          alerts.operator.require(Request.put("/v1/kv/" + AlertReceiver.KEYS + "lock", "gone 1"));
+          alerts.operator.sleep(ofSeconds(5));
+          alerts.fail(1);
+
+          alerts.assertEachOnce(ofSeconds(10));
         });
   }
 }

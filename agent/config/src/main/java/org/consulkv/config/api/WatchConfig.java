@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.text.SecretUrls;
 
 /// One entry of `watches`. An empty string means "not set".
 ///
@@ -52,12 +53,18 @@ public record WatchConfig(
     return !sharing.name().isEmpty();
   }
 
-  /// Returns why the program of the handler cannot be started; empty if nothing is known against
-  /// it. Reads the file system.
+  /// Returns why the handler cannot work; empty if nothing is known against it. Reads the file
+  /// system.
   public Optional<String> handlerProblem() {
-    if (!(handler instanceof Handler.Script(List<String> command))) {
-      return Optional.empty();
-    }
+    return switch (handler) {
+      case Handler.Script script -> problemOf(script.command());
+      case Handler.Http http ->
+          Optional.of("the URL of the handler is malformed")
+              .filter(_ -> !SecretUrls.isWellFormed(http.path()));
+    };
+  }
+
+  private static Optional<String> problemOf(List<String> command) {
     // In a command line, only a path is sure to be a program.
     boolean isLine = command.size() == 3 && command.subList(0, 2).equals(List.of("/bin/sh", "-c"));
     String program = isLine ? command.getLast().strip().split("\\s", 2)[0] : command.getFirst();
@@ -75,7 +82,9 @@ public record WatchConfig(
     }
     boolean exists = candidates.stream().anyMatch(Files::exists);
     return Optional.of(
-        "the handler " + program + (exists ? " is not executable" : " does not exist"));
+        "the handler "
+            + SecretUrls.redact(program)
+            + (exists ? " is not executable" : " does not exist"));
   }
 
   /// The action to run for every change.

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
@@ -154,8 +155,9 @@ public final class WatchConfigBuilder {
       problem = "shared must be a name of up to 64 letters, digits, hyphens or underscores";
     } else if (!url.isEmpty() && name.isEmpty()) {
       problem = "heartbeat_url requires shared";
-    } else if (!url.isEmpty() && !url.matches("https?://.+")) {
-      problem = "heartbeat_url must start with http:// or https://";
+    } else if (!url.isEmpty() && !SecretUrls.isWellFormed(url)) {
+      problem =
+          "heartbeat_url must be a URL with http:// or https://, a host, and a numeric port if any";
     } else if (!interval.isEmpty() && url.isEmpty()) {
       problem = "heartbeat_interval requires heartbeat_url";
     }

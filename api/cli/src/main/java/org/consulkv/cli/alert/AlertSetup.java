@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
@@ -92,9 +93,8 @@ public final class AlertSetup extends AlertCommand {
   }
 
   private static void requireUrl(Flag flag) {
-    if (!flag.text().matches("https?://[^/\\s]\\S*")) {
-      throw new CommandError(
-          "-" + flag.name() + " must be a URL that starts with http:// or https://");
+    if (!SecretUrls.isWellFormed(flag.text())) {
+      throw new CommandError("-" + flag.name() + " must be a URL such as https://HOST/PATH");
     }
   }
 

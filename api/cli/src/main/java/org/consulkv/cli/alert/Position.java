@@ -13,27 +13,32 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param after the ID up to which all rows are delivered
 /// @param gap a notice that is not delivered yet; null for none
-/// @param gapSince the `CompleteSince` of the last eviction that was reported
+/// @param isInGap whether an eviction was reported, and the watch has not got past it yet
+/// @param restore the ID of the last restore that is accounted for; 0 for none
 /// @param tested the ID of the last test alert that was delivered; 0 for none
 /// @param error null if no delivery has failed yet
 record Position(
-    long after, @Nullable Gap gap, String gapSince, long tested, @Nullable Failure error) {
+    long after,
+    @Nullable Gap gap,
+    boolean isInGap,
+    long restore,
+    long tested,
+    @Nullable Failure error) {
   record Gap(long id, String reason) {}
 
   /// @param time of the first failure with this text, in RFC 3339 format
   /// @param lasts whether no delivery has succeeded since
   record Failure(String text, String time, boolean lasts) {}
 
-  static Position at(long after, long tested) {
-    return new Position(after, null, "", tested, null);
+  static Position at(long after, long restore, long tested) {
+    return new Position(after, null, false, restore, tested, null);
   }
 
   /// Returns null for a value that is no position.
   static @Nullable Position parse(String value) {
     try {
       if (!(JsonReader.read(value.getBytes(StandardCharsets.UTF_8)) instanceof JsonObject json)
-          || !json.has("After")
-          || json.number("After") < 0) {
+          || json.number("After") <= 0) {
         return null;
       }
       JsonObject gap = json.object("Gap");
@@ -41,7 +46,8 @@ record Position(
       return new Position(
           json.number("After"),
           json.has("Gap") ? new Gap(gap.number("ID"), gap.text("Reason")) : null,
-          json.text("GapSince"),
+          json.isTrue("InGap"),
+          json.number("Restore"),
           json.number("Tested"),
           json.has("LastError")
               ? new Failure(error.text("Text"), error.text("Time"), error.isTrue("Lasts"))
@@ -53,7 +59,11 @@ record Position(
 
   String json() {
     JsonObject json =
-        new JsonObject().put("After", after).put("GapSince", gapSince).put("Tested", tested);
+        new JsonObject()
+            .put("After", after)
+            .put("InGap", isInGap)
+            .put("Restore", restore)
+            .put("Tested", tested);
     if (gap != null) {
       JsonObject _ =
           json.put("Gap", new JsonObject().put("ID", gap.id()).put("Reason", gap.reason()));
@@ -71,14 +81,18 @@ record Position(
   }
 
   /// Skips to another ID. An earlier notice that still waits covers this gap too.
-  Position afterGap(long id, Gap notice) {
-    return new Position(id, gap == null ? notice : gap, gapSince, tested, error);
+  Position afterGap(long id, long lastRestore, Gap notice) {
+    return new Position(id, gap == null ? notice : gap, isInGap, lastRestore, tested, error);
   }
 
   /// The position after a delivery that has included the waiting notices.
-  Position delivered(long next, String completeSince, long test) {
+  Position delivered(long next, boolean hasGap, long test) {
     Failure ended = error == null ? null : new Failure(error.text(), error.time(), false);
-    return new Position(next, null, completeSince, test, ended);
+    return new Position(next, null, hasGap, restore, test, ended);
+  }
+
+  boolean isFailing() {
+    return error != null && error.lasts();
   }
 
   Position failed(String text, Instant now) {
@@ -87,7 +101,8 @@ record Position(
         : new Position(
             after,
             gap,
-            gapSince,
+            isInGap,
+            restore,
             tested,
             new Failure(text, now.truncatedTo(ChronoUnit.MILLIS).toString(), true));
   }

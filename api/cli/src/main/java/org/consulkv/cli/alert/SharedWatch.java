@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Function;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.activity.ActivityPage;
 import org.consulkv.cli.activity.ActivityQuery;
 import org.consulkv.cli.client.ClientError;
@@ -30,16 +32,19 @@ import org.jspecify.annotations.Nullable;
 /// each row is delivered once.
 ///
 /// **Gaps.** A position that this agent has not stored itself is checked before its use. If it is
-/// missing, ahead of the log, or older than the last restore, the sender first stores a valid one
-/// together with a notice. So the notice has one ID whoever delivers it, and the rows that arrive
-/// while the receiver is away are not skipped. The ID of a notice of evicted rows is derived from
-/// the position. Notices have negative IDs.
+/// missing, ahead of the log, older than one that the agent has seen, or from before the last
+/// restore, the sender first stores a valid one together with a notice. So the notice has one ID
+/// whoever delivers it, and the rows that arrive while the receiver is away are not skipped. The ID
+/// of a notice of evicted rows is derived from the position. Notices have negative IDs.
 ///
 /// Threading: [#run] starts three loops: rounds, renewals and the [LeaderMonitor]. The volatile
 /// fields are shared, and all others are confined to the rounds.
 public final class SharedWatch {
   /// Chats refuse long messages, and a refused page would block all later ones.
   private static final int ROWS_PER_CALL = 20;
+
+  /// For the same reason, no caller's long key or reason is sent whole.
+  private static final int MAX_FIELD_CHARS = 1024;
 
   private static final int MAX_FAILURES = 3;
   private static final Duration RENEWAL = WatchKeys.LOCK_TTL.dividedBy(4);
@@ -72,8 +77,11 @@ public final class SharedWatch {
 
   private @Nullable Position reached;
 
-  /// The greatest ID that this agent has seen in a position; 0 for none.
+  /// The greatest ID that this agent has seen in a stored position; 0 for none.
   private long highest;
+
+  /// The ID of the last restore before this watch has started; -1 until that is known.
+  private long restoreAtStart = -1;
 
   private String logIndex = "";
   private long storedNanos;
@@ -106,6 +114,9 @@ public final class SharedWatch {
 
     /// Feeds the dead man's switch, if there is one. Must not block.
     void heartbeat();
+
+    /// Whether the token is known to permit none of the rows that the watch selects. May block.
+    boolean readsNothing();
 
     /// Whether this agent has ever seen a position of the watch, also before its restart.
     boolean hasSeenPosition();
@@ -228,6 +239,9 @@ public final class SharedWatch {
   }
 
   private void round() throws InterruptedException {
+    if (restoreAtStart < 0) {
+      restoreAtStart = lastRestore(restores());
+    }
     WatchKeys.Content content = keys.read();
     Position position = content.position();
     if (position != null) {
@@ -240,10 +254,15 @@ public final class SharedWatch {
     }
     lockIndex = 0;
     stored = null;
-    highest = position == null ? highest : Math.max(highest, position.after());
-    if (content.lockIndex() != 0) {
-      List<JsonObject> waiting =
-          position == null ? List.of() : page(position.after(), 1, "").rows();
+    if (content.lockIndex() != 0 && !content.lockExpires()) {
+      keys.unlock(content.lockIndex()); // somebody has written it by hand
+    } else if (content.lockIndex() != 0) {
+      List<JsonObject> waiting = List.of();
+      if (position != null) {
+        ActivityPage next = page(position.after(), 1, "");
+        waiting = next.rows();
+        highest = next.hasGap() ? highest : Math.max(highest, position.after());
+      }
       show(content, position, waiting);
       var _ = keys.await(content.index(), STANDBY_WAIT);
     } else if (host.nanos() - yieldsUntilNanos >= 0) {
@@ -278,7 +297,6 @@ public final class SharedWatch {
         || !(found.equals(stored) || found.equals(position))) {
       position = checked(found, content.test());
       reached = position;
-      highest = position.after();
       logIndex = "";
       stored = found;
       store();
@@ -293,24 +311,25 @@ public final class SharedWatch {
     }
 
     boolean hasNotice = position.gap() != null || content.test() != position.tested();
-    ActivityPage page = page(position.after(), ROWS_PER_CALL, hasNotice ? "" : logIndex);
+    // The receiver may have refused the last list for its size.
+    int limit = position.isFailing() ? 1 : ROWS_PER_CALL;
+    ActivityPage page = page(position.after(), limit, hasNotice ? "" : logIndex);
+    boolean isHeartbeatDue = host.nanos() - heartbeatNanos >= 0;
+    if ((page.next() != position.after() || isHeartbeatDue) && host.readsNothing()) {
+      throw new ClientError("the token of the watch may not read what it should report");
+    }
     show(content, position, page.rows());
     List<JsonObject> rows = withNotices(page, position, content.test());
     if (!rows.isEmpty()) {
       deliver(rows, page.index(), position);
     }
-    reached =
-        position.delivered(
-            page.next(),
-            page.hasGap() ? page.completeSince() : position.gapSince(),
-            content.test());
-    highest = page.next();
+    reached = position.delivered(page.next(), page.hasGap(), content.test());
     logIndex = page.hasMore() ? "" : page.index();
     if (!rows.isEmpty() || host.nanos() - storedNanos > IDLE_WRITES.toNanos()) {
       store();
     }
     show(content, reached, List.of());
-    if (lockIndex != 0 && host.nanos() - heartbeatNanos >= 0) {
+    if (lockIndex != 0 && isHeartbeatDue) {
       heartbeatNanos = host.nanos() + settings.heartbeatInterval().toNanos();
       host.heartbeat();
     }
@@ -321,14 +340,23 @@ public final class SharedWatch {
     Position.Gap gap = position.gap();
     if (gap != null) {
       rows.add(Notices.gap(gap.id(), gap.reason(), host.now()));
-    } else if (page.hasGap() && !page.completeSince().equals(position.gapSince())) {
+    } else if (page.hasGap() && !position.isInGap()) {
       rows.add(Notices.gap(-1 - position.after(), "the activity log has dropped rows", host.now()));
     }
-    rows.addAll(page.rows());
+    page.rows().forEach(row -> rows.add(abbreviated(row)));
     if (test != 0 && test != position.tested()) {
       rows.add(Notices.test(-test, settings, host.now()));
     }
     return rows;
+  }
+
+  private static JsonObject abbreviated(JsonObject row) {
+    for (String name : row.names()) {
+      if (row.text(name).length() > MAX_FIELD_CHARS) {
+        JsonObject _ = row.put(name, Quoting.abbreviate(row.text(name), MAX_FIELD_CHARS));
+      }
+    }
+    return row;
   }
 
   private void deliver(List<JsonObject> rows, String index, Position position) {
@@ -349,6 +377,7 @@ public final class SharedWatch {
     if (position != null && !position.equals(stored)) {
       if (keys.write(position, lockIndex)) {
         stored = position;
+        highest = position.after();
         storedNanos = host.nanos();
       } else {
         lockIndex = 0;
@@ -358,30 +387,39 @@ public final class SharedWatch {
 
   /// Returns the position from which to continue, with a notice if rows may be missing.
   private Position checked(@Nullable Position found, long test) {
-    ActivityPage restores =
-        read(parameters("filter", "Kind == restore", "latest", "", "limit", "1"));
+    ActivityPage restores = restores();
     long end = restores.next();
+    long restore = lastRestore(restores);
     long known = highest <= end ? highest : 0;
-    long restore = restores.rows().isEmpty() ? 0 : restores.rows().getFirst().number("ID");
+    long otherwise = known == 0 ? end : known;
     long id = -Notices.micros(host.now());
+    Function<String, Position.Gap> notice =
+        it -> new Position.Gap(id, "the position of the watch " + it);
     if (found == null) {
-      Position start = Position.at(known == 0 ? end : known, test);
-      return host.hasSeenPosition() || restore != 0
-          ? start.afterGap(
-              start.after(), new Position.Gap(id, "the position of the watch was missing"))
+      Position start = Position.at(otherwise, restore, test);
+      return host.hasSeenPosition()
+          ? start.afterGap(otherwise, restore, notice.apply("was missing"))
           : start;
     }
     if (found.after() > end) {
-      return found.afterGap(
-          known == 0 ? end : known,
-          new Position.Gap(id, "the position of the watch was ahead of the log"));
+      return found.afterGap(otherwise, restore, notice.apply("was ahead of the log"));
     }
-    if (found.after() < restore) {
-      return found.afterGap(
-          Math.max(known, restore),
-          new Position.Gap(id, "a snapshot has replaced the position of the watch"));
+    if (Math.max(found.after(), found.restore()) < restore) {
+      // A watch that has started after the restore knows only the restored position.
+      long next = known == 0 || restore == restoreAtStart ? restore : known;
+      return found.afterGap(next, restore, notice.apply("was restored from a snapshot"));
     }
-    return found;
+    return found.after() < known
+        ? found.afterGap(known, restore, notice.apply("has gone back"))
+        : found;
+  }
+
+  private ActivityPage restores() {
+    return read(parameters("filter", "Kind == restore", "latest", "", "limit", "1"));
+  }
+
+  private static long lastRestore(ActivityPage restores) {
+    return restores.rows().isEmpty() ? 0 : restores.rows().getFirst().number("ID");
   }
 
   /// @param index of the last response, to wait for new rows; empty not to wait

@@ -30,10 +30,16 @@ record WatchKeys(AgentApi api, String name) {
   /// The keys at one time.
   ///
   /// @param holder the value of the lock; empty if it is free
+  /// @param lockExpires only [#read] finds that out
   /// @param position null if the key is missing, or has another value
   /// @param test 0 for none
   record Content(
-      String index, String holder, long lockIndex, @Nullable Position position, long test) {
+      String index,
+      String holder,
+      long lockIndex,
+      boolean lockExpires,
+      @Nullable Position position,
+      long test) {
     /// The node of the sender; empty for none.
     String sender() {
       return holder.substring(0, Math.max(0, holder.lastIndexOf(' ')));
@@ -49,7 +55,7 @@ record WatchKeys(AgentApi api, String name) {
   }
 
   Content read() {
-    return read(parameters("recurse", ""));
+    return read(parameters("recurse", "", "details", ""));
   }
 
   /// Returns after a change, or after the wait.
@@ -70,6 +76,7 @@ record WatchKeys(AgentApi api, String name) {
         reply.index(),
         value(entry.apply("lock")),
         entry.apply("lock").number("ModifyIndex"),
+        !entry.apply("lock").text("TTL").isEmpty(),
         Position.parse(value(entry.apply("position"))),
         test.matches("[0-9]{1,18}") ? Long.parseLong(test) : 0);
   }

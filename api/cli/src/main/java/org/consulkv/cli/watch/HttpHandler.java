@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
@@ -38,8 +39,10 @@ public final class HttpHandler implements WatchHandler {
       Watcher.ErrorOutput errors) {
     try {
       requests = Client.requestsTo(url, method, verifyTls);
-    } catch (ClientError e) {
-      throw new ClientError(withoutSecrets(e.text()));
+    } catch (ClientError _) {
+      // The error would quote a part that may be a secret.
+      throw new ClientError(
+          "malformed URL of a handler; it needs a host, and a port must be a number");
     }
     this.headers = Map.copyOf(headers);
     this.timeout = timeout;
@@ -84,15 +87,8 @@ public final class HttpHandler implements WatchHandler {
       }
       return true;
     } catch (ClientError e) {
-      errors.print(LOG_PREFIX + "handler failed: " + withoutSecrets(e.text()));
+      errors.print(LOG_PREFIX + "handler failed: " + SecretUrls.redact(e.text()));
       return false;
     }
-  }
-
-  /// The path of a webhook is its password, so only the scheme and the host of a URL are shown.
-  private static String withoutSecrets(String error) {
-    return error
-        .replaceAll("[^\\s\"/]*@", "")
-        .replaceAll("(://[^\\s\"/?]*|address \"[^\"/?]*)[/?][^\\s\"]+", "$1/...");
   }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.base.process.ChildProcesses;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.process.ChildProcess;
@@ -111,7 +112,7 @@ public final class ScriptHandler implements WatchHandler {
     if (!failed) {
       return true;
     }
-    errors.print("Error executing handler: " + problem);
+    errors.print("Error executing handler: " + SecretUrls.redact(problem));
     return output != null;
   }
 
@@ -149,6 +150,9 @@ public final class ScriptHandler implements WatchHandler {
       try {
         return output == null ? runAttached(builder, input) : runDetached(builder, input, output);
       } catch (ChildProcesses.LimitException e) {
+        if (limit.isPositive()) {
+          throw e;
+        }
         if (first) {
           errors.print("Waiting to execute handler: " + e.getMessage());
         }

@@ -191,6 +191,11 @@ public final class AlertReceiver {
     }
 
     @Override
+    public boolean readsNothing() {
+      return false;
+    }
+
+    @Override
     public boolean hasSeenPosition() {
       return sawPosition.contains(node.name());
     }
