@@ -184,6 +184,7 @@ groups:
 
       # The rules for services, nodes and keys use the server with the latest data among those that report them. So they
       # continue without a leader, and ignore a server that is cut off. The servers themselves have the rules above.
+      # An outage continues the alert after the last instance or key is removed. Servers of 2.1 do not report outages.
       - alert: ConsulServiceDown
         expr: |
           max by (job, service) (
@@ -193,6 +194,10 @@ groups:
             )
             and on (job, instance) topk by (job) (
               1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+            or consul_health_service_outage
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_outages
             )
           ) > 0
         for: 2m
@@ -235,6 +240,10 @@ groups:
             consul_health_keys{status="critical"}
             and on (job, instance) topk by (job) (
               1, consul_raft_applied_index and on (job, instance) consul_health_keys
+            )
+            or consul_health_outages{kind="key"}
+            and on (job, instance) topk by (job) (
+              1, consul_raft_applied_index and on (job, instance) consul_health_outages
             )
           ) > 0
         for: 5m

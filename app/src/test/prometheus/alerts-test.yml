@@ -558,6 +558,42 @@ tests:
               summary: More services are failing than the metrics can name.
               guide: docs/guides/monitoring.md#consulfailingservicesomitted
 
+  - name: a service and a key fail, are removed and are dismissed, while a server of 2.1 has the latest data
+    interval: 1m
+    input_series:
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="a"}'
+        values: 9x30
+      - series: 'consul_raft_applied_index{job="consul-kv",instance="old"}'
+        values: 10x30
+      - series: 'consul_health_keys{job="consul-kv",instance="a",status="critical"}'
+        values: 1 1 0x28
+      - series: 'consul_health_keys{job="consul-kv",instance="old",status="critical"}'
+        values: 1 1 0x28
+      - series: 'consul_health_service_instances{job="consul-kv",instance="old",service="web",status="critical"}'
+        values: 1 1 stale
+      - series: 'consul_health_outages{job="consul-kv",instance="a",kind="key"}'
+        values: 0 0 1x17 0x10
+      - series: 'consul_health_service_outage{job="consul-kv",instance="a",service="web"}'
+        values: _ _ 1x17 stale
+    alert_rule_test:
+      - alertname: ConsulServiceDown
+        eval_time: 2m
+        exp_alerts: &removed
+          - exp_labels: { severity: critical, job: consul-kv, service: web }
+            exp_annotations:
+              summary: A service has no healthy instance.
+              guide: docs/guides/monitoring.md#consulservicedown
+      - { alertname: ConsulServiceDown, eval_time: 19m, exp_alerts: *removed }
+      - { alertname: ConsulServiceDown, eval_time: 20m, exp_alerts: [] }
+      - alertname: ConsulKeyCritical
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: Health-checked keys have been critical for 5 minutes.
+              guide: docs/guides/monitoring.md#consulkeycritical
+      - { alertname: ConsulKeyCritical, eval_time: 20m, exp_alerts: [] }
+
   - name: a short overload, and later one that comes and goes
     interval: 15s
     input_series:

@@ -20,7 +20,7 @@ export function healthTests() {
     await gone(page.locator(".problems"), "billing");
   });
 
-  browserTest("names a service below its health threshold on the first page", async (page) => {
+  browserTest("names a service below its health threshold on the first page, and then its outage", async (page) => {
     await page.goto("");
     await agent.put("catalog/register", {
       Node: "fragile-1",
@@ -31,6 +31,11 @@ export function healthTests() {
     await see(page, "0 of 1 instances of fragile pass. The threshold is 50%.");
     await agent.put("catalog/deregister", { Node: "fragile-1" });
     await gone(page, "Lookups ignore failing checks");
+
+    await see(page, "The last instance of fragile was removed");
+    await press(page, "Dismiss fragile");
+    await page.getByRole("dialog").getByRole("button", { name: "Dismiss" }).click();
+    await gone(page, "The last instance of fragile was removed");
   });
 
   browserTest("names a failing key on the first page", async (page) => {

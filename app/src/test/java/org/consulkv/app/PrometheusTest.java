@@ -93,6 +93,7 @@ class PrometheusTest {
     assertThat(queries).hasSizeGreaterThanOrEqualTo(dashboard.path("panels").size());
     queries.addAll(find("\\b(consul_\\w+)", queries + Files.readString(AlertRulesTest.RULES)));
     queries.add(documented("(histogram_quantile.*)") + " > 0");
+    queries.remove("consul_health_service_outage"); // has no series until a service is removed
     // A server's refusal is an answer. Calls only fail when the servers are gone.
     List<String> ofFailedCalls = new ArrayList<>(queries);
     ofFailedCalls.removeIf(query -> !query.contains("consul_client_rpc_failed"));
@@ -116,6 +117,7 @@ class PrometheusTest {
     assertThat(labels("service", "ALERTS{alertname='ConsulServiceDown'}")).containsExactly("db");
     server.put("/v1/catalog/deregister?token=root", "{\"Node\":\"broken\"}");
     assertThat(server.answer("DELETE", "/v1/kv/checked?token=root", "")).isEqualTo("200 true");
+    assertThatOutagesLastUntilTheyAreDismissed(server, client);
     await("no alert", this::alerts, List::isEmpty);
     await(
         "a scrape of each server without the service",
@@ -139,6 +141,27 @@ class PrometheusTest {
           return ofFailedCalls;
         },
         Collection::isEmpty);
+  }
+
+  /// The service `db` was just removed while it was failing.
+  private void assertThatOutagesLastUntilTheyAreDismissed(TestAgent server, TestAgent client) {
+    assertThat(server.put("/v1/kv/pool/a?token=root&check-ttl=1h", "1")).isEqualTo("200 true");
+    assertThat(server.put("/v1/kv-heartbeat/pool/a?token=root&status=critical", ""))
+        .startsWith("200");
+    assertThat(server.answer("DELETE", "/v1/kv/pool/a?token=root", "")).isEqualTo("200 true");
+    await(
+        "the outage of the key on each server",
+        () -> labels("instance", "consul_health_outages{kind='key'} == 1"),
+        servers()::equals);
+    List<String> expected = List.of("ConsulKeyCritical", "ConsulServiceDown");
+    await("only the alerts of the outages", this::alerts, expected::equals);
+    assertThat(labels("service", "ALERTS{alertname='ConsulServiceDown'}")).containsExactly("db");
+
+    assertThat(server.consul("health", "-token=root", "-dismiss", "db")).startsWith("Dismissed");
+    await(
+        "a dismissal through the client agent",
+        () -> client.put("/v1/health/outages/dismiss?token=root&key=pool/a", ""),
+        answer -> answer.startsWith("200"));
   }
 
   private TestAgent start(String name, String role) throws IOException {

@@ -57,6 +57,7 @@ class IgnoredInputTest {
           "listCoordinates?segment",
           "listBindingRules?authmethod",
           "listActivity?latest",
+          "listOutages?service",
           "readToken?expanded",
           "deleteKey?recurse",
           "rollBackKey?recurse",

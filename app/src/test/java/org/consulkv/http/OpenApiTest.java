@@ -175,6 +175,8 @@ class OpenApiTest {
       }
     }
 
-    assertThat(withoutStream).as("reads that do not block").containsExactly("/v1/snapshot");
+    assertThat(withoutStream)
+        .as("reads that do not block")
+        .containsExactly("/v1/health/outages", "/v1/snapshot");
   }
 }

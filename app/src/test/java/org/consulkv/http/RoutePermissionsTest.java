@@ -76,6 +76,7 @@ class RoutePermissionsTest {
           Map.entry("/v1/agent/maintenance", "?enable=false"),
           Map.entry("/v1/agent/service/maintenance/", "web?enable=true"),
           Map.entry("/v1/catalog/maintenance/", "x?enable=false"),
+          Map.entry("/v1/health/outages/dismiss", "?service=web"),
           Map.entry("/v1/operator/raft/peer", "?id=nobody"));
 
   private static final Map<String, String> BODIES =

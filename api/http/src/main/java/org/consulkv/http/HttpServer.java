@@ -33,6 +33,7 @@ import org.consulkv.http.agent.ServiceRoutes;
 import org.consulkv.http.agent.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.agent.diagnostics.DoctorRoutes;
 import org.consulkv.http.cluster.activity.ActivityRoutes;
+import org.consulkv.http.cluster.activity.OutageRoutes;
 import org.consulkv.http.cluster.doctor.FindingsRoute;
 import org.consulkv.http.cluster.event.EventRoutes;
 import org.consulkv.http.cluster.operator.LoadRoutes;
@@ -332,6 +333,7 @@ public final class HttpServer implements AutoCloseable {
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);
     new ActivityRoutes(reading, agent.clock()).addTo(routes);
+    new OutageRoutes(reading).addTo(routes);
     new OperatorRoutes(reading).addTo(routes);
     new UsageRoute(reading, config.datacenter(), agent::datacenters).addTo(routes);
     new LoadRoutes(reading, agent::callers).addTo(routes);

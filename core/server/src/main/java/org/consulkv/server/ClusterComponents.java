@@ -4,6 +4,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.cluster.activity.ActivityMaintenance;
+import org.consulkv.server.cluster.activity.OutageMaintenance;
 import org.consulkv.server.cluster.autopilot.Autopilot;
 import org.consulkv.server.cluster.autopilot.AutopilotConfigStore;
 import org.consulkv.server.cluster.autopilot.ReplicaComparison;
@@ -30,6 +31,7 @@ final class ClusterComponents {
   final RenewalGrace grace;
   final Autopilot autopilot;
   final ActivityMaintenance activity;
+  final OutageMaintenance outages;
 
   ClusterComponents(
       ServerDependencies dependencies, EngineComponents engine, AbsentMembers members) {
@@ -103,6 +105,8 @@ final class ClusterComponents {
             clock,
             timers,
             config.limits().activity());
+    outages =
+        new OutageMaintenance(engine.writes, store::snapshot, clock, timers, dependencies.random());
     var raft =
         new RaftOperations(
             log::status,

@@ -72,6 +72,11 @@ public enum GaugeMetric implements Metric {
       "services",
       "Services without series of their own that are `down`, `failing` or `ok`. Not in Consul.",
       "state"),
+  HEALTH_OUTAGES(
+      "health.outages",
+      "services or keys",
+      "Outages of one kind, `service` or `key`: removed while failing. Not in Consul.",
+      "kind"),
   HEALTH_SERVICE_FLAPPING(
       "health.service.flapping",
       "checks",
@@ -83,6 +88,11 @@ public enum GaugeMetric implements Metric {
       "Instances of a service with this status. Not in Consul.",
       "service",
       "status"),
+  HEALTH_SERVICE_OUTAGE(
+      "health.service.outage",
+      "1",
+      "Present while a service is down after the removal of its last instance. Not in Consul.",
+      "service"),
   HOST_CPU_IDLE("host.cpu.idle", "%", "Idle CPU time.", "cpu"),
   HOST_CPU_IOWAIT("host.cpu.iowait", "%", "CPU time spent waiting for I/O.", "cpu"),
   HOST_CPU_SYSTEM("host.cpu.system", "%", "System CPU time.", "cpu"),

@@ -1,9 +1,14 @@
 package org.consulkv.telemetry.server;
 
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.state.health.HealthCensus;
 import org.consulkv.state.health.HealthCounts;
+import org.consulkv.state.outage.FairSelection;
+import org.consulkv.state.outage.Outage;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics.GaugeValues;
 
@@ -17,7 +22,8 @@ final class HealthGauges {
 
   private HealthGauges() {}
 
-  static void report(HealthCensus.Catalog catalog, HealthCounts keys, GaugeValues out) {
+  static void report(
+      HealthCensus.Catalog catalog, HealthCounts keys, List<Outage> outages, GaugeValues out) {
     for (HealthCounts.Status status : HealthCounts.Status.values()) {
       String label = Ascii.lower(status.name());
       out.add(GaugeMetric.HEALTH_INSTANCES, catalog.instances().of(status), label);
@@ -34,10 +40,25 @@ final class HealthGauges {
     for (HealthCensus.ServiceCounts service : catalog.services()) {
       out.add(GaugeMetric.HEALTH_SERVICE_FLAPPING, service.instances().flapping(), label(service));
     }
-    catalog
-        .omitted()
-        .forEach((state, count) ->
-            out.add(GaugeMetric.HEALTH_OMITTED_SERVICES, count, Ascii.lower(state.name())));
+    Map<HealthCensus.ServiceState, Integer> omitted = new EnumMap<>(catalog.omitted());
+    omitted.merge(HealthCensus.ServiceState.DOWN, reportOutages(outages, out), Integer::sum);
+    omitted.forEach((state, count) ->
+        out.add(GaugeMetric.HEALTH_OMITTED_SERVICES, count, Ascii.lower(state.name())));
+  }
+
+  /// Outages have a limit of their own, so that they displace no registered service.
+  ///
+  /// @return the number of services that got no series
+  private static int reportOutages(List<Outage> outages, GaugeValues out) {
+    List<Outage> ofServices = outages.stream().filter(outage -> !outage.isOfKey()).toList();
+    out.add(GaugeMetric.HEALTH_OUTAGES, ofServices.size(), "service");
+    out.add(GaugeMetric.HEALTH_OUTAGES, outages.size() - ofServices.size(), "key");
+    List<Outage> listed = FairSelection.of(ofServices, MAX_SERVICES);
+    listed.stream()
+        .map(outage -> Excerpts.ends(outage.subject().service(), NAME_CHARS))
+        .distinct()
+        .forEach(label -> out.add(GaugeMetric.HEALTH_SERVICE_OUTAGE, 1, label));
+    return ofServices.size() - listed.size();
   }
 
   private static String label(HealthCensus.ServiceCounts service) {

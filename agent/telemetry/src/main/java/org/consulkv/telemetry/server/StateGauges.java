@@ -16,6 +16,7 @@ import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.health.HealthCensus;
+import org.consulkv.state.outage.Outages;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -78,7 +79,11 @@ public final class StateGauges {
       if (gauges.replica.hasValidState()) {
         Snapshot now = state.get();
         long nowMillis = clock.now().toEpochMilli();
-        HealthGauges.report(census.catalog(now, nowMillis), census.keys(now, nowMillis), out);
+        HealthGauges.report(
+            census.catalog(now, nowMillis),
+            census.keys(now, nowMillis),
+            Outages.of(now, nowMillis).present(),
+            out);
       }
     });
     for (String kind : MESH_KINDS) {

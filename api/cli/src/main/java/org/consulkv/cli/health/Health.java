@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -31,6 +32,10 @@ public final class Health extends ClientCommand {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final Flag all = flags.toggle("all", "Also lists the checks that pass");
+  private final Flag dismiss =
+      flags.toggle("dismiss", "Stops reporting the removed SERVICE as down");
+  private final Flag dismissKey =
+      flags.string("dismiss-key", "KEY", "Stops reporting a removed key as down");
   private final OutputFormat format = outputFormat();
   private final Flag watch =
       flags.toggle("watch", "Keeps running, and prints the result again when it changes");
@@ -65,12 +70,18 @@ public final class Health extends ClientCommand {
         Standard error names what is below its health threshold, and what the removal
         brake keeps from being removed. It warns of agentless instances without a check.
 
+        A service whose last instance was removed while a check had failed is down, and
+        counts as the critical check removed:NAME. So does a key as removed-key:NAME, if
+        its folder has no other key with checks. That lasts until one returns, for 24
+        hours at most, or until you dismiss it, which needs write permission for it.
+
         The exit status is 0 if all checks pass, 2 if the worst is a warning, 3 if one
-        is critical, and 1 for an error, such as a service without instances.
+        is critical, and 1 for an error, such as an unknown service.
         """,
         "consul health",
         "consul health -watch web",
-        "consul health -all -format=json web");
+        "consul health -all -format=json web",
+        "consul health -dismiss web");
   }
 
   @Override
@@ -80,6 +91,9 @@ public final class Health extends ClientCommand {
       return terminal.fail("Error! SERVICE must not be empty");
     }
     String service = arguments.isEmpty() ? "" : arguments.getFirst();
+    if (dismiss.isOn() || flags.given().stream().anyMatch(it -> it.flag().equals(dismissKey))) {
+      return dismiss(service, client, terminal);
+    }
     Result result = read(client, service);
     if (result.filtered()) {
       terminal.error("Some checks are not included, because the token may not read them.");
@@ -104,13 +118,33 @@ public final class Health extends ClientCommand {
         isJson()
             ? JsonWriter.indented(report.shown(), "    ")
             : Color.report(report.text(), terminal));
-    notices(report, client, service).forEach(terminal::error);
+    notices(result, report, client, service).forEach(terminal::error);
     return report.worst().exitCode();
   }
 
+  private int dismiss(String service, Client client, Terminal terminal) {
+    String key = dismissKey.text();
+    if (service.isEmpty() == key.isEmpty() || dismiss.isOn() == service.isEmpty() || watch.isOn()) {
+      return terminal.fail(
+          "Error! Give either -dismiss SERVICE or -dismiss-key=KEY, without -watch");
+    }
+    String kind = key.isEmpty() ? "service" : "key";
+    String name = key.isEmpty() ? service : key;
+    try {
+      if (!RemovedSubjects.dismiss(client, kind, name)) {
+        return terminal.fail("Error! The " + kind + " is not down after a removal: " + name);
+      }
+    } catch (ClientError e) {
+      return terminal.fail("Error dismissing the outage: " + e.text());
+    }
+    terminal.print("Dismissed the outage of the " + kind + ": " + name);
+    return ExitCode.OK;
+  }
+
   /// Only something that fails can be below a threshold, and only something critical held back.
-  private static List<String> notices(CheckListing report, Client client, String service) {
-    List<String> lines = new ArrayList<>();
+  private static List<String> notices(
+      Result result, CheckListing report, Client client, String service) {
+    List<String> lines = new ArrayList<>(result.removed().notices());
     if (report.worst() != Severity.PASSING) {
       lines.addAll(BelowThreshold.read(client, service));
     }
@@ -123,19 +157,30 @@ public final class Health extends ClientCommand {
   /// @param elements checks, or instances with their checks
   /// @param omitted the number of further checks, all of which pass
   private record Result(
-      List<JsonObject> elements, long omitted, String index, boolean filtered, CheckedKeys keys) {
+      List<JsonObject> elements,
+      long omitted,
+      String index,
+      boolean filtered,
+      CheckedKeys keys,
+      RemovedSubjects removed) {
     /// Passing keys alone do not show that all is well.
     boolean isEmpty() {
-      return elements.isEmpty() && omitted == 0 && !keys.anyFails();
+      return elements.isEmpty() && omitted == 0 && !keys.anyFails() && removed.named().isEmpty();
     }
 
-    static Result of(Response response, List<JsonObject> elements, long omitted, CheckedKeys keys) {
+    static Result of(
+        Response response,
+        List<JsonObject> elements,
+        long omitted,
+        CheckedKeys keys,
+        RemovedSubjects removed) {
       return new Result(
           elements,
           omitted,
           response.header("X-Consul-Index"),
           response.header("X-Consul-Results-Filtered-By-Acls").equals("true") || keys.filtered(),
-          keys);
+          keys,
+          removed);
     }
   }
 
@@ -146,7 +191,12 @@ public final class Health extends ClientCommand {
     return readChecks(client, service, UnaryOperator.identity(), keys);
   }
 
-  private Result awaitChange(Result last, Client client, String service) {
+  private Result awaitChange(Result last, Client client, String service)
+      throws InterruptedException {
+    if (!last.removed().named().isEmpty()) {
+      delay.pause(RETRY); // a dismissal ends no blocking query
+      return read(client, service);
+    }
     if (last.keys().index().isEmpty()) {
       UnaryOperator<Request> blocking = it -> it.param("index", last.index()).param("wait", "1m");
       return readChecks(client, service, blocking, CheckedKeys.NONE);
@@ -155,13 +205,19 @@ public final class Health extends ClientCommand {
     return readChecks(client, service, UnaryOperator.identity(), keys);
   }
 
-  /// Lets the server count the passing checks of a whole datacenter, which may be millions.
+  /// Lets the server count the passing checks of a whole datacenter, which may be millions. Outages
+  /// are read last, so that a service that is removed meanwhile is not missed.
   private Result readChecks(
       Client client, String service, UnaryOperator<Request> options, CheckedKeys keys) {
     if (service.isEmpty() && !all.isOn()) {
       try (Response response = options.apply(client.get("/v1/internal/ui/checks")).send()) {
         if (response.status() == 200 && response.json() instanceof JsonObject found) {
-          return Result.of(response, found.objects("Checks"), found.number("Omitted"), keys);
+          return Result.of(
+              response,
+              found.objects("Checks"),
+              found.number("Omitted"),
+              keys,
+              RemovedSubjects.read(client, service));
         }
         // Consul and release 1.0 answer 404, and a blocked endpoint 403.
         response.expect(404, 403);
@@ -170,7 +226,8 @@ public final class Health extends ClientCommand {
     String path = service.isEmpty() ? "state/any" : "service/" + PercentEncoding.segment(service);
     Response response =
         options.apply(client.get("/v1/health/" + path).param("details", "")).sendOk();
-    return Result.of(response, response.objects(), 0, keys);
+    List<JsonObject> elements = response.objects();
+    return Result.of(response, elements, 0, keys, RemovedSubjects.read(client, service));
   }
 
   /// Every cluster has checks, so an empty list does not mean that all is well.
@@ -189,7 +246,9 @@ public final class Health extends ClientCommand {
         service.isEmpty()
             ? result.elements()
             : result.elements().stream().flatMap(it -> it.objects("Checks").stream()).toList();
-    return new CheckListing(checks, result.omitted(), result.keys(), all.isOn(), clock.get());
+    List<JsonObject> withRemoved =
+        Stream.concat(checks.stream(), result.removed().named().stream()).toList();
+    return new CheckListing(withRemoved, result.omitted(), result.keys(), all.isOn(), clock.get());
   }
 
   /// Runs until it is interrupted.
@@ -201,7 +260,7 @@ public final class Health extends ClientCommand {
         CheckListing report = report(result, service);
         String json = JsonWriter.compact(report.shown());
         String content = result.isEmpty() + json + (isJson() ? "" : report.summary());
-        List<String> notices = notices(report, client, service);
+        List<String> notices = notices(result, report, client, service);
         if (!notices.equals(printedNotices)) {
           notices.forEach(terminal::error);
           printedNotices = notices;

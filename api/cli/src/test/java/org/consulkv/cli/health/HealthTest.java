@@ -183,4 +183,39 @@ class HealthTest {
             "The removal brake keeps failing instances of Web: 9 of 10 fail.",
             "The removal brake keeps failing instances for a few more minutes.");
   }
+
+  @Test
+  void aRemovedServiceCountsAsACriticalCheck() {
+    String report =
+        """
+        {"Outages":[{"Kind":"service","ServiceName":"web","Node":"n","Reason":"check a was critical"}]}
+        """;
+    agent
+        .on(ALL, 200, list(check("a", "passing", "11:00:00", false)))
+        .on("GET /v1/health/service/web?details=", 200, "[]")
+        .on("GET /v1/health/outages", 200, report)
+        .on("GET /v1/health/outages?service=web", 200, report);
+
+    assertThat(List.of(run(), run("web"))).containsOnly(3);
+    assertThat(out.toString(UTF_8)).containsPattern("critical +n +web +removed:web +- +down: ");
+    assertThat(err.toString(UTF_8)).contains("consul health -dismiss SERVICE");
+  }
+
+  @Test
+  void dismissesOneServiceOrOneKey() {
+    agent
+        .on("PUT /v1/health/outages/dismiss?service=web", 200, "true")
+        .on("PUT /v1/health/outages/dismiss?service=db", 200, "false")
+        .on("PUT /v1/health/outages/dismiss?key=a", 200, "true");
+
+    assertThat(List.of(run("-dismiss", "web"), run("-dismiss-key=a"))).containsOnly(0);
+    assertThat(
+            List.of(
+                run("-dismiss", "db"),
+                run("-dismiss"),
+                run("-dismiss-key=a", "web"),
+                run("-dismiss-key=")))
+        .containsOnly(1);
+    assertThat(agent.requests()).hasSize(3);
+  }
 }

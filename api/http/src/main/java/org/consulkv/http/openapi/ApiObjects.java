@@ -24,6 +24,7 @@ import org.consulkv.http.security.keyring.KeyringRoutes;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.pool.KeyringOperations.KeyringReport;
 import org.consulkv.server.cluster.activity.ActivityJson;
+import org.consulkv.server.cluster.activity.OutageOperations;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ThresholdReport;
@@ -151,6 +152,7 @@ final class ApiObjects {
       case AUTOPILOT_STATE -> mapped(AutopilotJson.STATE);
       case CLUSTER_LOAD -> mapped(LoadRoutes.REPORT);
       case PREFIX_USAGE -> mapped(PrefixUsage.Report.JSON);
+      case OUTAGE_REPORT -> mapped(OutageOperations.Report.JSON);
       case REMOVAL_BRAKE -> mapped(RemovalOperations.Report.JSON);
       case TOKEN_LIMIT -> mapped(LoadOperations.Limit.JSON);
       case TOKEN_RATE -> mapped(LoadRoutes.NewLimit.JSON);

@@ -129,6 +129,12 @@ public record ReadOptions(
         consistency, maxStale, index, maxWait, true, cached, maxLeaderless, ofView);
   }
 
+  /// For a read whose result also changes with time, which no index shows.
+  public ReadOptions withoutBlocking() {
+    return new ReadOptions(
+        consistency, maxStale, 0, Duration.ZERO, false, cached, maxLeaderless, ofView);
+  }
+
   ReadOptions staleForAtMost(Duration age) {
     return new ReadOptions(
         Consistency.STALE,

@@ -125,6 +125,7 @@ public enum ApiType implements Schema {
   TOKEN,
   TOKEN_LIMIT,
   REMOVAL_BRAKE,
+  OUTAGE_REPORT,
   TOKEN_RATE,
   TXN_ERROR,
   TXN_OPERATION,

@@ -116,6 +116,7 @@ public enum Parameter {
       "key",
       STRING,
       "Only rows about the keys with this prefix, and the checks that they depend on."),
+  KEY_OUTAGE("key", STRING, "The name of the removed key."),
   KIND("kind", STRING, "The kind of the service; empty for an ordinary one."),
   LATEST("latest", FLAG, "Applies the limit to the latest rows instead of the earliest."),
   LEADER("leader", FLAG, "Ignores discovery_max_stale."),
@@ -198,6 +199,7 @@ public enum Parameter {
       "service", STRING, "Only rows about this service, and the nodes of its instances."),
   SERVICE_MAINTENANCE(
       "service", STRING, "The ID of an instance on the node; without it, the whole node."),
+  SERVICE_OUTAGE("service", STRING, "The name of the removed service."),
   SINCE(
       "since",
       STRING,

@@ -44,6 +44,7 @@ abstract class ExaminedCluster {
   String refusal = "refused";
   ErrorKind refusalKind = ErrorKind.FORBIDDEN;
   String leader = "10.0.0.1:8300";
+  boolean hasActivityLog = true;
   String out = "";
   final List<String> requests = new ArrayList<>();
 
@@ -167,6 +168,11 @@ abstract class ExaminedCluster {
   CompletableFuture<Examination.Reply> answer(Map<String, Object> answers, String path) {
     requests.add(path);
     String name = path.substring("/v1/".length());
+    if (name.startsWith("health/outages")) {
+      String report = "{\"Enabled\":" + hasActivityLog + "}";
+      return CompletableFuture.completedFuture(
+          new Examination.Reply(200, report, Optional.empty()));
+    }
     int status = refused.getOrDefault(name, 200);
     String body = status == 200 ? JsonWriter.compact(requireNonNull(answers.get(name))) : refusal;
     Optional<ErrorKind> kind = Optional.of(refusalKind).filter(_ -> status != 200);

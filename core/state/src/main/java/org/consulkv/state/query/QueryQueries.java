@@ -2,6 +2,7 @@ package org.consulkv.state.query;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
 import org.consulkv.state.radix.WatchSet;
@@ -16,12 +17,23 @@ public final class QueryQueries {
 
   /// `GET /v1/query/:id`.
   public static Indexed<Optional<PreparedQuery>> get(StateView view, WatchSet watches, QueryId id) {
-    return view.indexed(index(view), view.first(QueryTable.ID, id, watches));
+    return view.indexed(
+        index(view), view.first(QueryTable.ID, id, watches).filter(_ -> !id.isReserved()));
   }
 
   /// `GET /v1/query`, in the order of the ids.
   public static Indexed<List<PreparedQuery>> list(StateView view, WatchSet watches) {
-    return view.indexed(index(view), view.everything(QueryTable.ID, watches).toList());
+    return view.indexed(
+        index(view),
+        view.everything(QueryTable.ID, watches).stream()
+            .filter(query -> !query.id().isReserved())
+            .toList());
+  }
+
+  /// Returns the rows with a [reserved id][QueryId#isReserved], which the other methods omit.
+  public static List<PreparedQuery> reserved(StateView view) {
+    Bytes firstHalf = QueryId.reserved(0).encoded().slice(0, Long.BYTES);
+    return view.prefix(QueryTable.ID, firstHalf, WatchSet.NONE).toList();
   }
 
   /// Returns the query that a name executes: the query with this name, otherwise the template with

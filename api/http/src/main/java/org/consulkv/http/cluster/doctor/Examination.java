@@ -10,8 +10,8 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
-/// Collects facts with at most nine requests, whatever the size of the cluster, and lets
-/// [Diagnosis] judge them. A request that fails leaves a gap in the report.
+/// Collects facts with at most ten requests, whatever the size of the cluster, and lets [Diagnosis]
+/// judge them. A request that fails leaves a gap in the report.
 ///
 /// Threading: confined to one thread, which blocks.
 final class Examination {
@@ -130,7 +130,20 @@ final class Examination {
             open.texts("Faults"),
             open.text("Loading"));
     new Diagnosis(facts, report).run();
+    if (!leaderless) {
+      examineOutageTracking();
+    }
     return report.result();
+  }
+
+  /// The request needs no permission, and selects a service so that the response stays small. A
+  /// failure is not reported: either the servers run an older release, or other requests fail too.
+  private void examineOutageTracking() {
+    Reply reply = get("/v1/health/outages?service=consul");
+    if (reply.status() == 200
+        && read("the activity log", "", reply).filter(it -> !it.isTrue("Enabled")).isPresent()) {
+      report.add(Report.Severity.WARNING, Problem.ACTIVITY_LOG_OFF, "outages are not tracked");
+    }
   }
 
   /// A server checks the token for this request, so it also works on a client agent that cannot. A

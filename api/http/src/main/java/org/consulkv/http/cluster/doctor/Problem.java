@@ -257,6 +257,12 @@ enum Problem {
   WATCH_HANDLER(
       "A watch of the activity log cannot start its handler, so it sends no alerts",
       "Install the program, make it executable for the agent's user, or correct the watch."),
+  ACTIVITY_LOG_OFF(
+      "The activity log is off, so a service that is removed while failing is not reported as down",
+      """
+      Its alerts end when its last instance is removed. Remove activity.enabled = false from all \
+      servers and do a rolling restart, or finalize the upgrade from 2.0.\
+      """),
   NOT_PERSISTENT(
       "A server keeps its data only in memory",
       "Do not use -dev for data that you need. Start a server with a data_dir."),

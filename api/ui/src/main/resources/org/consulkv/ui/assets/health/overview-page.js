@@ -14,6 +14,7 @@ import { kindOf, notes, output } from "./checks.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
 import { furtherKeys, keyItem, watchKeys } from "./failing-keys.js";
 import { READ_CATALOG } from "./health.js";
+import { outageCount, outageNotice, watchOutages } from "./outages.js";
 import { brakeNotice } from "./removal-brake.js";
 import { CONDITIONS, rank, watchSummary } from "./summary.js";
 import { thresholdNotice } from "./thresholds.js";
@@ -33,6 +34,7 @@ export default class OverviewPage extends View {
     const summary = watchSummary(this, false);
     const { Services = [], NodeCount = 0, MachineCount = 0 } = summary.data ?? {};
     const keys = watchKeys(this);
+    const outages = watchOutages(this);
     const { Critical = 0, Warning = 0, Passing = 0 } = keys.data ?? {};
     const checked = Critical + Warning + Passing;
     const andKeys = checked > 0 ? ` and ${count(checked, "health-checked key")}` : "";
@@ -40,9 +42,10 @@ export default class OverviewPage extends View {
     const size = `${count(Services.length, "service")}${onNodes}${andKeys} in ${route.datacenter}`;
     const parts = { below: size, actions: filterField("Search names and output") };
     /** @param {Summary} catalog */
-    const show = (catalog) => overview(catalog, keys, this.#recent.render(this, catalog.Failures, keys.data?.Keys));
+    const show = (catalog) =>
+      overview(catalog, keys, outageCount(outages), this.#recent.render(this, catalog.Failures, keys.data?.Keys));
     return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${urgentFindings(watchFindings(this))}
-    ${thresholdNotice(this)} ${brakeNotice(this)} ${loaded(summary, show)}`;
+    ${outageNotice(outages)} ${thresholdNotice(this)} ${brakeNotice(this)} ${loaded(summary, show)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);
@@ -50,18 +53,21 @@ customElements.define("overview-page", OverviewPage);
 /**
  * @param {Summary} summary
  * @param {import("../core/live.js").Live<KeySummary>} keys
+ * @param {number} outages
  * @param {unknown} recent
  */
-function overview(summary, keys, recent) {
+function overview(summary, keys, outages, recent) {
   const failing = keys.data?.Keys ?? [];
   if (summary.NodeCount === 0 && failing.length === 0) return empty("No nodes or services", READ_CATALOG);
   const knowsAllKeys = keys.data !== undefined && !keys.data?.Next;
   const further = keys.data ? furtherKeys(keys.data) : nothing;
-  const keyCounts = { down: keys.data?.Critical, warning: keys.data?.Warning, healthy: keys.data?.Passing };
+  const down = (keys.data?.Critical ?? 0) + outages;
+  const listed = problems(summary, failing, knowsAllKeys, outages);
+  const keyCounts = { down, warning: keys.data?.Warning, healthy: keys.data?.Passing };
   return html`
     ${conditionCounts("Services and keys by status", summary.Services, keyCounts)}
     <div class="overview">
-      <section class="stack" aria-label="Problems">${problems(summary, failing, knowsAllKeys)} ${further}</section>
+      <section class="stack" aria-label="Problems">${listed} ${further}</section>
       <div class="stack">${recent}</div>
     </div>
   `;
@@ -73,8 +79,9 @@ function overview(summary, keys, recent) {
  * @param {Summary} summary
  * @param {KeyRow[]} failingKeys
  * @param {boolean} knowsAllKeys
+ * @param {number} outages which the notice above names
  */
-function problems({ Services, Nodes }, failingKeys, knowsAllKeys) {
+function problems({ Services, Nodes }, failingKeys, knowsAllKeys, outages) {
   const [search, status] = ["search", "status"].map(param);
   /** @param {Row} row */
   const isFound = ({ Name, Own }) =>
@@ -94,6 +101,7 @@ function problems({ Services, Nodes }, failingKeys, knowsAllKeys) {
     ...keys.map((key) => ({ id: `key ${key.Key}`, rank: keyRank(key), show: () => keyItem(key) })),
   ].sort((a, b) => a.rank - b.rank);
   if (items.length === 0) {
+    if (outages > 0) return empty("No other problems are listed");
     const all = knowsAllKeys ? "All checks" : "All checks of nodes and services";
     const fine = agent.aclEnabled ? `${all} that your token may read are passing` : `${all} are passing`;
     const known = cluster.lacksLeader ? "No check was failing when the leader was lost" : fine;

@@ -26,6 +26,7 @@ import {
   searchTexts,
   withSidecars,
 } from "./instances.js";
+import { outageNotice, watchOutages } from "./outages.js";
 import { serviceCondition } from "./summary.js";
 
 /** @import { Instance, InstanceRow } from "./types.js" */
@@ -84,6 +85,7 @@ export default class ServicePage extends View {
     const above = html`<a href=${link("services")}>Services</a>`;
     return html`
       ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own), actions: [activityButton("service", this.path), dashboardLink(this.path)] })}
+      ${rows.length === 0 ? outageNotice(watchOutages(this, this.path)) : nothing}
       ${tabs([
         { id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) },
         {

@@ -9,6 +9,7 @@ import { mainCause, nodeSentence, serviceCauses } from "./causes.js";
 import { statusMark } from "./checks.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
 import { READ_CATALOG } from "./health.js";
+import { outageNotice, watchOutages } from "./outages.js";
 import { availableShare, rank, watchSummary } from "./summary.js";
 
 /** @import { NodeRow, ServiceRow, Summary } from "./summary-types.js" */
@@ -32,7 +33,9 @@ const LOADING_NODES = html`<p class="loading" role="status">Loading…</p>`;
 /** All services, the worst first and with their reasons. */
 export default class ServicesPage extends View {
   render() {
-    return html`${heading("Services")} ${loaded(watchSummary(this, Boolean(param("node"))), list)}`;
+    const { Outages, Omitted } = watchOutages(this);
+    const removed = outageNotice({ Outages: Outages.filter(({ Kind }) => Kind === "service"), Omitted });
+    return html`${heading("Services")} ${removed} ${loaded(watchSummary(this, Boolean(param("node"))), list)}`;
   }
 }
 customElements.define("services-page", ServicesPage);

@@ -1,0 +1,110 @@
+package org.consulkv.state.outage;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+
+/// The outages of a snapshot at one time. They are derived from the activity log, the catalog, the
+/// keys and the [notes][OutageNote], so all servers agree, also after a restart. The work and the
+/// number of outages are bounded by the rows of the log and the notes.
+///
+/// @param present in no particular order
+/// @param obsoleteNotes the notes that have no effect any more
+public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
+  public Outages {
+    present = List.copyOf(present);
+    obsoleteNotes = List.copyOf(obsoleteNotes);
+  }
+
+  /// Whether the state has an activity log, without which there are no outages.
+  public static boolean areTracked(Snapshot state) {
+    return state.version() >= StateVersion.ACTIVITY
+        && ActivityStatus.of(state.lastExact(), WatchSet.NONE).retention().isEnabled();
+  }
+
+  /// @param nowMillis since 1970
+  public static Outages of(Snapshot snapshot, long nowMillis) {
+    Snapshot state = snapshot.lastExact();
+    List<OutageNote> notes = OutageNote.all(state);
+    Map<Bytes, Outage> present = new LinkedHashMap<>();
+    if (areTracked(state)) {
+      stillMissing(state, replay(state, notes))
+          .filter(outage -> nowMillis < outage.endMillis())
+          .forEach(outage -> present.put(outage.name(), outage));
+    }
+
+    // Dismissals come first, because they make the copies of their outages obsolete.
+    List<OutageNote> obsolete = new ArrayList<>();
+    for (OutageNote.Type type : List.of(OutageNote.Type.DISMISSAL, OutageNote.Type.COPY)) {
+      for (OutageNote note : notes.stream().filter(it -> it.type() == type).toList()) {
+        Outage outage = present.get(note.outage().name());
+        if (outage == null || note.outage().precedes(outage.removal())) {
+          obsolete.add(note);
+        } else if (type == OutageNote.Type.DISMISSAL) {
+          present.remove(outage.name());
+        }
+      }
+    }
+    return new Outages(List.copyOf(present.values()), obsolete);
+  }
+
+  private static FailedRemovals replay(Snapshot state, List<OutageNote> notes) {
+    var removals = new FailedRemovals();
+    notes.stream()
+        .filter(note -> note.type() == OutageNote.Type.COPY)
+        .forEach(note -> removals.assume(note.outage()));
+    Activity.after(state, 0, WatchSet.NONE).forEachRemaining(removals::add);
+    return removals;
+  }
+
+  private static Stream<Outage> stillMissing(Snapshot state, FailedRemovals removals) {
+    return Stream.concat(
+        removals.ofServices().stream().filter(it -> !hasInstance(state, it.subject().service())),
+        removals.ofKeys().entrySet().stream()
+            .filter(folder -> !folder.getValue().isEmpty())
+            .filter(folder -> !hasCheckedKey(state, folder.getKey()))
+            .flatMap(folder -> folder.getValue().values().stream())
+            .filter(outage -> !hasOnlyLostItsCheck(state, outage)));
+  }
+
+  private static boolean hasInstance(Snapshot state, String service) {
+    return state.all(CatalogTables.SERVICE_NAME, service, WatchSet.NONE).next() != null;
+  }
+
+  /// Keys in subfolders do not count, because they may belong to somebody else.
+  private static boolean hasCheckedKey(Snapshot state, Bytes folder) {
+    TreeScan<BindingTables.BoundKey> keys = state.prefix(BindingTables.ID, folder, WatchSet.NONE);
+    for (var bound = keys.next(); bound != null; bound = keys.next()) {
+      Bytes key = bound.key().encoded();
+      int slash = folder.length();
+      while (slash < key.length() && key.at(slash) != '/') {
+        slash++;
+      }
+      if (slash == key.length()) {
+        return true;
+      }
+      keys.skipTo(new Key(key.slice(0, slash + 1)).endOfPrefix().orElseThrow().encoded());
+    }
+    return false;
+  }
+
+  private static boolean hasOnlyLostItsCheck(Snapshot state, Outage outage) {
+    return state
+        .first(KvTable.ID, new Key(outage.subject().key()), WatchSet.NONE)
+        .filter(entry -> entry.createIndex() <= outage.removal().index())
+        .isPresent();
+  }
+}
