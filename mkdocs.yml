@@ -58,6 +58,7 @@ nav:
       - Integrations: guides/integrations.md
   - Deploy:
       - Installation: guides/install.md
+      - From nothing to production: guides/production.md
       - Run a cluster: guides/operations.md
       - Kubernetes: guides/kubernetes.md
       - Sizing: guides/sizing.md

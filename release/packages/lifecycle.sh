@@ -43,6 +43,7 @@ create_user_and_directories() {
   getent passwd consul >/dev/null ||
     useradd --system --gid consul --home-dir /opt/consul --no-create-home --shell /usr/sbin/nologin consul
   [ -e /opt/consul ] || install -d -o consul -g consul -m 750 /opt/consul
+  [ -e /var/backups/consul ] || install -d -o consul -g consul -m 700 /var/backups/consul
   if [ ! -e /etc/consul.d ]; then
     install -d -g consul -m 750 /etc/consul.d
     install -g consul -m 640 /usr/lib/consul-kv/share/default.hcl /etc/consul.d/consul.hcl

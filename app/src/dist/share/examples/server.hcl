@@ -23,7 +23,7 @@ telemetry {
   disable_hostname          = true # so that a metric has the same name on every server
 }
 
-# The leader saves a snapshot every hour. Before the first start: install -d -o consul -m 700 /var/backups/consul
+# The leader saves a snapshot every hour. The directory must exist, and belong to the agent's user.
 snapshot_agent {
   snapshot { interval = "1h", retain = 48 }
   local_storage { path = "/var/backups/consul" }

@@ -41,6 +41,11 @@ public abstract class AclWriteCommand extends AclCommand {
   /// Returns the id of the entry to change.
   protected abstract String id(JsonObject entry);
 
+  /// Processes the stored entry, and returns it as it is to be printed.
+  protected JsonObject afterWrite(JsonObject stored) {
+    return stored;
+  }
+
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean _ = isJson();
@@ -55,7 +60,7 @@ public abstract class AclWriteCommand extends AclCommand {
     sent = entry(client, terminal);
     String path = creates ? kind.path() : kind.path(id(sent));
     Response response = client.put(path).jsonBody(sent).sendOk();
-    int status = show(response.object(), meta.isOn(), terminal);
+    int status = show(afterWrite(response.object()), meta.isOn(), terminal);
     List<String> warnings = response.headers("X-Consul-Warning");
     List<String> kinds = response.headers("X-Consul-Warning-Kind");
     for (int i = 0; i < warnings.size(); i++) {

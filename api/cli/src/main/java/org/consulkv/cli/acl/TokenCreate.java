@@ -1,8 +1,14 @@
 package org.consulkv.cli.acl;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.command.TokenSink;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
@@ -19,6 +25,9 @@ public final class TokenCreate extends AclWriteCommand {
   private final Flag local = flags.toggle("local", "Makes the token valid only in this datacenter");
   private final Flag expires =
       flags.declare("expires-ttl", FlagKind.DURATION, "", "Makes the token expire after this time");
+  private final Flag sink =
+      flags.string(
+          "token-sink-file", "FILE", "Saves the secret in this file instead of printing it");
 
   public TokenCreate(HclReader hcl) {
     super(AclKind.TOKEN, true);
@@ -35,6 +44,7 @@ public final class TokenCreate extends AclWriteCommand {
         SecretID is what clients send, and AccessorID is how commands name the token.
         """,
         "consul acl token create -description='web servers' -policy-name=web",
+        "consul acl token create -service-identity=web -token-sink-file=web.token",
         "consul acl token create -templated-policy=builtin/service -var=name:web");
   }
 
@@ -65,5 +75,20 @@ public final class TokenCreate extends AclWriteCommand {
   @Override
   protected String id(JsonObject token) {
     return token.text("AccessorID");
+  }
+
+  @Override
+  protected JsonObject afterWrite(JsonObject token) {
+    if (sink.text().isEmpty()) {
+      return token;
+    }
+    try {
+      TokenSink.write(Path.of(sink.text()), token.text("SecretID"));
+    } catch (IOException e) {
+      throw new CommandError(
+          "The token was created, but its secret was not saved: " + FileErrors.describe(e),
+          List.of("To see it, run: consul acl token read -id=" + id(token)));
+    }
+    return token.put("SecretID", "<hidden>");
   }
 }

@@ -2,10 +2,15 @@ package org.consulkv.cli.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +37,31 @@ class AclCommandsTest {
   void translatesRulesWithoutARequest() {
     assertThat(shell.run("acl", "translate-rules", "rules")).isZero();
     assertThat(shell.out()).startsWith("translated rules");
+  }
+
+  @Test
+  void savesTheSecretOfANewTokenInsteadOfPrintingIt(@TempDir Path folder) throws IOException {
+    agent.on("PUT /v1/acl/token", 200, TOKEN);
+    Path file = Files.writeString(folder.resolve("web.token"), "earlier");
+    assertThat(
+            shell.run(
+                "acl", "token", "create", "-service-identity=web", "-token-sink-file=" + file))
+        .isZero();
+    assertThat(file).hasContent("s");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    assertThat(shell.out()).contains(ID, "SecretID:         <hidden>");
+  }
+
+  @Test
+  void namesTheTokenWhoseSecretCannotBeSaved(@TempDir Path folder) throws IOException {
+    agent.on("PUT /v1/acl/token", 200, TOKEN);
+    Path file = Files.createFile(folder.resolve("file")).resolve("web.token");
+    assertThat(
+            shell.run(
+                "acl", "token", "create", "-service-identity=web", "-token-sink-file=" + file))
+        .isOne();
+    assertThat(shell.err()).contains("was not saved", "consul acl token read -id=" + ID);
   }
 
   @Test

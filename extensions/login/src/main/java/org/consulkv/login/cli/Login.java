@@ -3,15 +3,11 @@ package org.consulkv.login.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.autojoin.AwsLogin;
-import org.consulkv.base.file.DurableFiles;
-import org.consulkv.base.file.Pipes;
 import org.consulkv.cli.acl.AclCommand;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -20,6 +16,7 @@ import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.command.TokenSink;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.ports.SystemClock;
@@ -122,12 +119,7 @@ final class Login extends ClientCommand {
       return terminal.fail(String.valueOf(e.getMessage()));
     }
     try {
-      Path file = Path.of(sink.text());
-      if (Pipes.isPipe(file)) {
-        Files.writeString(file, token.text("SecretID"), StandardOpenOption.APPEND);
-      } else {
-        DurableFiles.writeSecret(file, token.text("SecretID"));
-      }
+      TokenSink.write(Path.of(sink.text()), token.text("SecretID"));
     } catch (IOException e) {
       return terminal.fail("Error writing token to file sink: " + e.getMessage());
     }

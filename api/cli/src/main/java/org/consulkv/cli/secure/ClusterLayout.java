@@ -1,0 +1,213 @@
+package org.consulkv.cli.secure;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.ShellWords;
+
+/// The addresses of a new cluster, and the configuration files that follow from them. The files
+/// assume the paths of the Debian package and the RPM.
+///
+/// @param servers no configuration is written without any
+/// @param balancer the name or IP address of the load balancer; empty if there is none
+record ClusterLayout(List<InetAddress> servers, String balancer) {
+  private static final int HTTPS_PORT = 8501;
+
+  /// Labels of which the last starts with a letter, so that a mistyped IP address is not a name.
+  private static final String DNS_NAME = "([\\w-]{1,63}\\.){0,20}[a-zA-Z][\\w-]{0,62}";
+
+  ClusterLayout {
+    servers = List.copyOf(servers);
+  }
+
+  /// Reads the values of `-server` and `-load-balancer`.
+  ///
+  /// @throws CommandError if the cluster could not work with them
+  static ClusterLayout parse(List<String> serverValues, String balancer) {
+    List<InetAddress> servers = new ArrayList<>();
+    for (String value : serverValues) {
+      InetAddress address =
+          literal(value)
+              .filter(it -> !it.isAnyLocalAddress() && !it.isLoopbackAddress())
+              .orElseThrow(() ->
+                  new CommandError(
+                      "Invalid -server " + Quoting.go(value),
+                      List.of(
+                          "Give the IP address at which the other machines reach the server,"
+                              + " without a port. Repeat -server for each one.")));
+      if (servers.contains(address)) {
+        throw new CommandError("-server=" + value + " is given twice");
+      }
+      servers.add(address);
+    }
+    if (balancer.isEmpty()) {
+      return new ClusterLayout(servers, "");
+    }
+    Optional<InetAddress> address = literal(balancer);
+    if (servers.isEmpty()) {
+      throw new CommandError("-load-balancer needs a -server for each server behind it");
+    } else if (address.isEmpty() && !balancer.matches(DNS_NAME)) {
+      throw new CommandError(
+          "Invalid -load-balancer " + Quoting.go(balancer),
+          List.of("Give only its DNS name or IP address, without a scheme or a port."));
+    } else if (address.filter(servers::contains).isPresent()) {
+      throw new CommandError(
+          "The load balancer cannot have the address of a server: both listen on port "
+              + HTTPS_PORT);
+    }
+    return new ClusterLayout(servers, address.map(AddressFormat::ip).orElse(balancer));
+  }
+
+  /// Refuses the short forms of IPv4, such as `10.0.1`, which are more likely to be typing errors.
+  private static Optional<InetAddress> literal(String text) {
+    if (!text.matches("\\d+(\\.\\d+){3}|[\\p{XDigit}.]*:[\\p{XDigit}:.]+")) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(InetAddress.ofLiteral(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the contents of the files by their names.
+  ///
+  /// @param directory has the secrets
+  Map<String, String> files(Path directory) {
+    Map<String, String> files = new LinkedHashMap<>();
+    if (!servers.isEmpty()) {
+      files.put("server.hcl", server() + (balancer.isEmpty() ? "" : serverBehindBalancer()));
+      files.put("client.hcl", client());
+    }
+    if (!balancer.isEmpty()) {
+      files.put("haproxy.cfg", haproxy());
+      files.put("cli.env", environment(directory.toAbsolutePath().normalize()));
+    }
+    return files;
+  }
+
+  private String server() {
+    String networks =
+        servers.stream()
+            .map(server -> AddressFormat.ip(server) + "/" + server.getAddress().length * Byte.SIZE)
+            .collect(Collectors.joining("|"));
+    return """
+    # The configuration of every server: /etc/consul.d/consul.hcl
+    server           = true
+    bootstrap_expect = %s
+    data_dir         = "/opt/consul"
+
+    # ACLs, TLS and gossip encryption. The join file is read only at the first start.
+    secure      = true
+    secure_join = "/etc/consul.d/secrets/join-server.json"
+
+    # Selects the listed address that this machine has. On a further server, write its own address.
+    bind_addr  = "{{ GetAllInterfaces | include \\"network\\" \\"%s\\" | attr \\"address\\" }}"
+    retry_join = [%s]
+
+    performance { raft_multiplier = 1 } # the fastest elections; use 5 on slow machines or networks
+    kv_history { enabled = true }
+    ui_config { enabled = true }
+    telemetry { prometheus_retention_time = "60s", disable_hostname = true }
+    snapshot_agent {
+      snapshot { interval = "1h", retain = 48 }
+      local_storage { path = "/var/backups/consul" }
+    }
+    """
+        .formatted(servers.size(), networks, quotedServers());
+  }
+
+  private String serverBehindBalancer() {
+    return """
+
+    # Services register through the load balancer, without client agents.
+    agentless { enabled = true }
+    addresses { https = "%s" } # port 8501; plain HTTP and DNS stay on 127.0.0.1
+    limits { http_max_conns_per_client = 5000 } # all callers share the balancer's address
+    %s = ["%s"]
+    """
+        .formatted(
+            usesIpv6() ? "::" : "0.0.0.0",
+            literal(balancer).isPresent() ? "secure_ip_san" : "secure_dns_san",
+            balancer);
+  }
+
+  private String client() {
+    return """
+    # The configuration of every client agent: /etc/consul.d/consul.hcl
+    # Add bind_addr unless the machine has exactly one private IPv4 address.
+    data_dir   = "/opt/consul"
+    retry_join = [%s]
+
+    # ACLs, TLS and gossip encryption. The join file is read only at the first start.
+    secure      = true
+    secure_join = "/etc/consul.d/secrets/join-client.json"
+
+    # A stopped agent is marked as failed instead of leaving, so its node stays in the catalog.
+    leave_on_terminate = false
+    """
+        .formatted(quotedServers());
+  }
+
+  private String haproxy() {
+    StringBuilder backends = new StringBuilder();
+    for (int i = 0; i < servers.size(); i++) {
+      String address = AddressFormat.hostPort(AddressFormat.ip(servers.get(i)), HTTPS_PORT);
+      backends.append("  server server-").append(i + 1).append(' ').append(address).append('\n');
+    }
+    return """
+    # The load balancer: /etc/haproxy/haproxy.cfg, with ca.pem in the same directory.
+    global
+      user haproxy
+      group haproxy
+      log /dev/log daemon notice
+
+    listen consul
+      bind %s
+      mode tcp
+      log global
+      timeout connect 2s
+      timeout check 5s
+      # A blocking query waits for up to 10 minutes.
+      timeout client 11m
+      timeout server 11m
+      option redispatch 1
+      option httpchk GET /v1/agent/ready
+      default-server check check-ssl ca-file /etc/haproxy/ca.pem
+    %s\
+    """
+        .formatted(usesIpv6() ? ":::" + HTTPS_PORT + " v4v6" : ":" + HTTPS_PORT, backends);
+  }
+
+  private String environment(Path directory) {
+    String address = "https://" + AddressFormat.hostPort(balancer, HTTPS_PORT);
+    return """
+    export CONSUL_HTTP_ADDR=%s
+    export CONSUL_CACERT=%s
+    export CONSUL_HTTP_TOKEN_FILE=%s
+    """
+        .formatted(
+            ShellWords.quote(address),
+            ShellWords.quote(directory.resolve("ca.pem").toString()),
+            ShellWords.quote(directory.resolve("management.token").toString()));
+  }
+
+  private String quotedServers() {
+    return servers.stream()
+        .map(server -> '"' + AddressFormat.ip(server) + '"')
+        .collect(Collectors.joining(", "));
+  }
+
+  private boolean usesIpv6() {
+    return balancer.contains(":") || servers.stream().anyMatch(Inet6Address.class::isInstance);
+  }
+}

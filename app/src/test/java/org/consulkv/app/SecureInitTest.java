@@ -1,0 +1,112 @@
+package org.consulkv.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.cli.command.Terminal;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The files of `consul secure init`. `release/packages/check` starts a cluster with them.
+class SecureInitTest {
+  private static final String SERVERS = "-server=10.0.0.1 -server=10.0.0.2 -server=10.0.0.3";
+
+  @TempDir private Path folder = Path.of("");
+
+  @Test
+  void writesOnlySecretsWithoutOptions() {
+    assertThat(run("secure init " + folder)).startsWith("0 ").doesNotContain("Warning");
+    assertThat(folder.toFile().list())
+        .containsOnly("join-server.json", "join-client.json", "management.token", "ca.pem");
+  }
+
+  @Test
+  void keepsTheApiOffTheNetworkWithoutALoadBalancer() {
+    assertThat(init(SERVERS)).startsWith("0 ").doesNotContain("Warning", "haproxy", "cli.env");
+    assertThat(folder.resolve("server.hcl")).content().doesNotContain("agentless", "https");
+    assertValid();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.,consul.example.com,secure_dns_san,10.0.0.3:8501,https://consul.example.com:8501",
+    "10.0.0.,10.0.0.10,secure_ip_san,10.0.0.3:8501,https://10.0.0.10:8501",
+    "fd00::,fd00::10,secure_ip_san,[fd00::3]:8501,https://[fd00::10]:8501"
+  })
+  void writesTheFilesForALoadBalancer(
+      String network, String balancer, String key, String backend, String url) {
+    assertThat(init(SERVERS.replace("10.0.0.", network) + " -load-balancer=" + balancer))
+        .startsWith("0 ");
+    assertThat(folder.resolve("server.hcl"))
+        .content()
+        .contains("bootstrap_expect = 3", "agentless", key + " = [\"" + balancer + "\"]");
+    assertThat(folder.resolve("haproxy.cfg")).content().endsWith(" " + backend + "\n");
+    assertThat(folder.resolve("cli.env")).content().contains(url, folder + "/management.token");
+    assertValid();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -server=10.0.0.1,10.0.0.2 | Repeat -server
+          -server=server-1 | IP address
+          -server=10.0.1 | IP address
+          -server=10.0.0.1:8300 | without a port
+          -server=127.0.0.1 | other machines
+          -server=0.0.0.0 | other machines
+          -server=10.0.0.1 -server=10.0.0.1 | twice
+          -load-balancer=consul.example.com | needs a -server
+          -server=10.0.0.1 -load-balancer=https://consul.example.com | without a scheme
+          -server=10.0.0.1 -load-balancer=consul.example.com:8501 | or a port
+          -server=10.0.0.1 -load-balancer=10.0.0.300 | Invalid -load-balancer
+          -server=10.0.0.1 -load-balancer=10.0.0.1 | both listen
+          """)
+  void refusesAddressesThatCannotWorkAndWritesNothing(String options, String message) {
+    assertThat(init(options)).startsWith("1 ").contains(message);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-server=10.0.0.1 -server=10.0.0.2,fewer than three",
+    SERVERS + " -server=10.0.0.4,no more failures than 3"
+  })
+  void warnsAboutAPoorNumberOfServers(String options, String warning) {
+    assertThat(init(options)).startsWith("0 ").contains(warning);
+  }
+
+  @Test
+  void writesNothingIfAConfigurationExists() throws IOException {
+    Files.writeString(folder.resolve("client.hcl"), "mine");
+    assertThat(init(SERVERS)).startsWith("1 ").contains("client.hcl already exists");
+    assertThat(folder.toFile().list()).containsOnly("client.hcl");
+  }
+
+  private void assertValid() {
+    for (String name : List.of("server.hcl", "client.hcl")) {
+      assertThat(run("validate " + folder.resolve(name))).startsWith("0 ");
+    }
+  }
+
+  private String init(String options) {
+    return run("secure init " + options + " " + folder);
+  }
+
+  /// Returns the exit status and both outputs.
+  private static String run(String line) {
+    var output = new ByteArrayOutputStream();
+    var terminal = new Terminal(Map.of(), InputStream.nullInputStream(), output, output);
+    return Main.cli().run(List.of(line.split(" ", -1)), terminal) + " " + output.toString(UTF_8);
+  }
+}
