@@ -131,7 +131,8 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
 
     # Services register through the load balancer, without client agents.
     agentless { enabled = true }
-    addresses { https = "%s" } # port 8501; plain HTTP and DNS stay on 127.0.0.1
+    addresses { https = "%s" } # port 8501; plain HTTP stays on 127.0.0.1
+    ports { dns = -1 } # to serve DNS, remove this, set addresses.dns, and give it a token
     limits { http_max_conns_per_client = 5000 } # all callers share the balancer's address
     %s = ["%s"]
     """
