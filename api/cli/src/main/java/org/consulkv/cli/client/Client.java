@@ -57,6 +57,11 @@ public final class Client {
         new Request(config, to.server(), null, new Usage(), method, to.location()).toOtherServer();
   }
 
+  /// Returns the name or IP address of the agent; `localhost` for a unix socket.
+  public String host() {
+    return target.unix() ? "localhost" : target.host();
+  }
+
   /// Whether requests name a datacenter.
   public boolean namesDatacenter() {
     return !config.datacenter().isEmpty();

@@ -129,7 +129,8 @@ public final class Doctor extends ClientCommand {
 
     if (error.fault().isTls() || error.kind() == FailureKind.TLS_REQUIRED) {
       return "For HTTPS, start the address with https://, and set CONSUL_CACERT. If the agent"
-          + " verifies clients, also set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY.";
+          + " verifies clients, also set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY. A load balancer"
+          + " closes connections while no server is ready: then give a server's own address.";
     }
     if (status == 403) {
       return "Pass a token that a proxy in between accepts, and check that the agent's"

@@ -7,6 +7,8 @@ import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The TCP port of an instance.
@@ -18,6 +20,40 @@ record ServicePort(String address, int number) {
   /// Whether the port accepts connections at the instance's address or at one of this machine.
   boolean isOpen() {
     return hosts().anyMatch(this::acceptsConnections);
+  }
+
+  /// Returns why other machines probably cannot call the instance, whose port is open.
+  ///
+  /// @param registered its address in the catalog
+  /// @param agentHost the host to which the registration was sent
+  Optional<String> addressProblem(String registered, String agentHost) {
+    if (isLoopback(registered) && !isLoopback(agentHost)) {
+      return Optional.of("other machines cannot reach a loopback address. Give another -address");
+    } else if (address.isEmpty() && !isOwn(registered)) {
+      return Optional.of(
+          "this machine does not have that address. Behind a load balancer or NAT, give -address");
+    } else if (!acceptsConnections(registered)) {
+      return Optional.of(
+          "this machine cannot connect to it. Check -address, and where the program listens");
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isLoopback(String host) {
+    try {
+      return InetAddress.getByName(host).isLoopbackAddress();
+    } catch (UnknownHostException _) {
+      return false;
+    }
+  }
+
+  private static boolean isOwn(String host) {
+    try {
+      InetAddress resolved = InetAddress.getByName(host);
+      return resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null;
+    } catch (IOException _) {
+      return true; // unknown, so the attempt to connect decides
+    }
   }
 
   private Stream<String> hosts() {

@@ -3,6 +3,7 @@ package org.consulkv.cli.services;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.consulkv.cli.client.Client;
@@ -154,6 +155,19 @@ public final class ServiceRegistration {
     if (ended) {
       throw new ClientError("the instance has ended");
     }
+  }
+
+  /// Returns the address that the catalog has for the instance; empty unless it is agentless.
+  Optional<String> agentlessAddress() {
+    if (placement != Placement.AGENTLESS) {
+      return Optional.empty();
+    }
+    Request request =
+        client
+            .forHints()
+            .withTimeout(TIMEOUT)
+            .get("/v1/agent/service/" + PercentEncoding.segment(id));
+    return Optional.of(Placement.AGENTLESS.read(request).text("Address"));
   }
 
   public Request pass(Client through) {

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// later process registers the ID, the program runs on, and the instance is left alone.
 ///
 /// Threading: confined to the command's thread. Another one waits for the port, and then keeps the
-/// presence.
+/// presence. A third checks the address once.
 final class SupervisedService implements AutoCloseable {
 
   private static final Duration PORT_POLL = Duration.ofMillis(50);
@@ -136,9 +138,32 @@ final class SupervisedService implements AutoCloseable {
         .daemon()
         .start(() -> {
           if (port == null || await(port, ended, grace)) {
+            if (port != null) {
+              Thread.ofPlatform().name("address").daemon().start(() -> warnAboutAddress(port));
+            }
             presence.run();
           }
         });
+  }
+
+  /// The heartbeats of an agentless instance pass whatever its address is, so no check would show a
+  /// wrong one. It is only a warning, because NAT may keep a machine from reaching its own address.
+  private void warnAboutAddress(ServicePort port) {
+    String address;
+    try {
+      address = registration.agentlessAddress().orElse("");
+    } catch (ClientError _) {
+      return; // the heartbeats report what keeps the instance from being registered
+    }
+    if (!address.isEmpty()) {
+      port.addressProblem(address, client.host())
+          .ifPresent(problem ->
+              terminal.error(
+                  "Warning: the instance is registered at "
+                      + Quoting.printable(AddressFormat.hostPort(address, port.number()))
+                      + ", but "
+                      + problem));
+    }
   }
 
   /// Meanwhile repeats a registration that has failed, because an agent that starts later restores
