@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -100,63 +101,70 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
         servers.stream()
             .map(server -> AddressFormat.ip(server) + "/" + server.getAddress().length * Byte.SIZE)
             .collect(Collectors.joining("|"));
-    return """
-    # The configuration of every server: /etc/consul.d/consul.hcl
-    server           = true
-    bootstrap_expect = %s
-    data_dir         = "/opt/consul"
+    return String.format(
+        Locale.ROOT,
+        """
+        # The configuration of every server: /etc/consul.d/consul.hcl
+        server           = true
+        bootstrap_expect = %s
+        data_dir         = "/opt/consul"
 
-    # ACLs, TLS and gossip encryption. The join file is read only at the first start.
-    secure      = true
-    secure_join = "/etc/consul.d/secrets/join-server.json"
+        # ACLs, TLS and gossip encryption. The join file is read only at the first start.
+        secure      = true
+        secure_join = "/etc/consul.d/secrets/join-server.json"
 
-    # Selects the listed address that this machine has. On a further server, write its own address.
-    bind_addr  = "{{ GetAllInterfaces | include \\"network\\" \\"%s\\" | attr \\"address\\" }}"
-    retry_join = [%s]
+        # Selects the listed address that this machine has. On a further server, write its own address.
+        bind_addr  = "{{ GetAllInterfaces | include \\"network\\" \\"%s\\" | attr \\"address\\" }}"
+        retry_join = [%s]
 
-    performance { raft_multiplier = 1 } # the fastest elections; use 5 on slow machines or networks
-    kv_history { enabled = true }
-    ui_config { enabled = true }
-    telemetry { prometheus_retention_time = "60s", disable_hostname = true }
-    snapshot_agent {
-      snapshot { interval = "1h", retain = 48 }
-      local_storage { path = "/var/backups/consul" }
-    }
-    """
-        .formatted(servers.size(), networks, quotedServers());
+        performance { raft_multiplier = 1 } # the fastest elections; use 5 on slow machines or networks
+        kv_history { enabled = true }
+        ui_config { enabled = true }
+        telemetry { prometheus_retention_time = "60s", disable_hostname = true }
+        snapshot_agent {
+          snapshot { interval = "1h", retain = 48 }
+          local_storage { path = "/var/backups/consul" }
+        }
+        """,
+        servers.size(),
+        networks,
+        quotedServers());
   }
 
   private String serverBehindBalancer() {
-    return """
+    return String.format(
+        Locale.ROOT,
+        """
 
-    # Services register through the load balancer, without client agents.
-    agentless { enabled = true }
-    addresses { https = "%s" } # port 8501; plain HTTP stays on 127.0.0.1
-    ports { dns = -1 } # to serve DNS, remove this, set addresses.dns, and give it a token
-    limits { http_max_conns_per_client = 5000 } # all callers share the balancer's address
-    %s = ["%s"]
-    """
-        .formatted(
-            usesIpv6() ? "::" : "0.0.0.0",
-            literal(balancer).isPresent() ? "secure_ip_san" : "secure_dns_san",
-            balancer);
+        # Services register through the load balancer, without client agents.
+        agentless { enabled = true }
+        addresses { https = "%s" } # port 8501; plain HTTP stays on 127.0.0.1
+        ports { dns = -1 } # to serve DNS, remove this, set addresses.dns, and give it a token
+        limits { http_max_conns_per_client = 5000 } # all callers share the balancer's address
+        %s = ["%s"]
+        """,
+        usesIpv6() ? "::" : "0.0.0.0",
+        literal(balancer).isPresent() ? "secure_ip_san" : "secure_dns_san",
+        balancer);
   }
 
   private String client() {
-    return """
-    # The configuration of every client agent: /etc/consul.d/consul.hcl
-    # Add bind_addr unless the machine has exactly one private IPv4 address.
-    data_dir   = "/opt/consul"
-    retry_join = [%s]
+    return String.format(
+        Locale.ROOT,
+        """
+        # The configuration of every client agent: /etc/consul.d/consul.hcl
+        # Add bind_addr unless the machine has exactly one private IPv4 address.
+        data_dir   = "/opt/consul"
+        retry_join = [%s]
 
-    # ACLs, TLS and gossip encryption. The join file is read only at the first start.
-    secure      = true
-    secure_join = "/etc/consul.d/secrets/join-client.json"
+        # ACLs, TLS and gossip encryption. The join file is read only at the first start.
+        secure      = true
+        secure_join = "/etc/consul.d/secrets/join-client.json"
 
-    # A stopped agent is marked as failed instead of leaving, so its node stays in the catalog.
-    leave_on_terminate = false
-    """
-        .formatted(quotedServers());
+        # A stopped agent is marked as failed instead of leaving, so its node stays in the catalog.
+        leave_on_terminate = false
+        """,
+        quotedServers());
   }
 
   private String haproxy() {
@@ -165,41 +173,45 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
       String address = AddressFormat.hostPort(AddressFormat.ip(servers.get(i)), HTTPS_PORT);
       backends.append("  server server-").append(i + 1).append(' ').append(address).append('\n');
     }
-    return """
-    # The load balancer: /etc/haproxy/haproxy.cfg, with ca.pem in the same directory.
-    global
-      user haproxy
-      group haproxy
-      log /dev/log daemon notice
+    return String.format(
+        Locale.ROOT,
+        """
+        # The load balancer: /etc/haproxy/haproxy.cfg, with ca.pem in the same directory.
+        global
+          user haproxy
+          group haproxy
+          log /dev/log daemon notice
 
-    listen consul
-      bind %s
-      mode tcp
-      log global
-      timeout connect 2s
-      timeout check 5s
-      # A blocking query waits for up to 10 minutes.
-      timeout client 11m
-      timeout server 11m
-      option redispatch 1
-      option httpchk GET /v1/agent/ready
-      default-server check check-ssl ca-file /etc/haproxy/ca.pem
-    %s\
-    """
-        .formatted(usesIpv6() ? ":::" + HTTPS_PORT + " v4v6" : ":" + HTTPS_PORT, backends);
+        listen consul
+          bind %s
+          mode tcp
+          log global
+          timeout connect 2s
+          timeout check 5s
+          # A blocking query waits for up to 10 minutes.
+          timeout client 11m
+          timeout server 11m
+          option redispatch 1
+          option httpchk GET /v1/agent/ready
+          default-server check check-ssl ca-file /etc/haproxy/ca.pem
+        %s\
+        """,
+        usesIpv6() ? ":::" + HTTPS_PORT + " v4v6" : ":" + HTTPS_PORT,
+        backends);
   }
 
   private String environment(Path directory) {
     String address = "https://" + AddressFormat.hostPort(balancer, HTTPS_PORT);
-    return """
-    export CONSUL_HTTP_ADDR=%s
-    export CONSUL_CACERT=%s
-    export CONSUL_HTTP_TOKEN_FILE=%s
-    """
-        .formatted(
-            ShellWords.quote(address),
-            ShellWords.quote(directory.resolve("ca.pem").toString()),
-            ShellWords.quote(directory.resolve("management.token").toString()));
+    return String.format(
+        Locale.ROOT,
+        """
+        export CONSUL_HTTP_ADDR=%s
+        export CONSUL_CACERT=%s
+        export CONSUL_HTTP_TOKEN_FILE=%s
+        """,
+        ShellWords.quote(address),
+        ShellWords.quote(directory.resolve("ca.pem").toString()),
+        ShellWords.quote(directory.resolve("management.token").toString()));
   }
 
   private String quotedServers() {

@@ -133,7 +133,10 @@ public final class ServiceRegistration {
         () -> {
           boolean _ = registered && isKnown(fail(reason).send());
           // An agent delays a new output of a check that was critical already, but no new notes.
-          service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
+          // The leader delays nothing, and would restart a changed check: a second failure.
+          if (placement != Placement.AGENTLESS) {
+            service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
+          }
           sendCritical(reason);
           return true;
         },
