@@ -40,12 +40,20 @@ async function openTab(token) {
   return context.newPage();
 }
 
+/** A test that removes its failing services and keys leaves outages, which the next one must not see. */
+async function dismissOutages() {
+  for (const { Kind, ServiceName, Key } of (await agent.json("health/outages")).Outages) {
+    await agent.put(`health/outages/dismiss?${Kind}=${encodeURIComponent(ServiceName || Key)}`);
+  }
+}
+
 /**
  * A test in a tab with the management token or, with `anonymous`, in a new profile without a token. It also fails for
  * an uncaught exception, a violation of the content security policy, and a token in a URL.
  */
 export function browserTest(name, body, { anonymous = false } = {}) {
   it(name, async (test) => {
+    await dismissOutages();
     const page = anonymous ? await openTab("") : (sharedTab ??= await openTab(MANAGEMENT));
     try {
       await body(page, test);
