@@ -61,6 +61,10 @@ public final class StateVersion {
   /// The activity log has rows for the overloads of servers. Since 2.2.0.
   public static final int OVERLOAD_ACTIVITY = 4;
 
+  /// The activity log has a row for a key that is deleted because of a check that it only depends
+  /// on. Since 2.2.0.
+  public static final int DEPENDENT_KEY_ACTIVITY = 4;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 3;

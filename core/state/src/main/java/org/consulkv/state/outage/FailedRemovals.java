@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.activity.Activity;
@@ -23,8 +24,11 @@ import org.consulkv.state.catalog.Check;
 /// nothing of maintenance mode or of the checks of the node, so the replay follows their rows. If
 /// one command removes several instances of a service, one failure among them is enough.
 ///
-/// The row of a key is the removal of its own check. It is superseded by a later row of that key,
-/// and by one of a healthy key in the same folder, which has replaced it.
+/// Maintenance mode hides an outage, so it counts only while it is certain. Its end may have no
+/// row, after a restore or an eviction.
+///
+/// The row of a key is the removal of its check. It is superseded by a later row of that key, and
+/// by one of a healthy key in the same folder, which has replaced it.
 ///
 /// Threading: confined to one thread.
 final class FailedRemovals {
@@ -43,6 +47,13 @@ final class FailedRemovals {
   /// node may follow, and name one.
   private final List<Activity> justRemoved = new ArrayList<>();
 
+  private final long evictedId;
+
+  /// @param evictedId up to this id, a flood of other names may have evicted rows
+  FailedRemovals(long evictedId) {
+    this.evictedId = evictedId;
+  }
+
   /// Adds an outage that was found earlier. Call it before the first row.
   void assume(Outage outage) {
     Subject subject = outage.subject();
@@ -60,13 +71,19 @@ final class FailedRemovals {
       justRemoved.clear();
     }
     switch (row.transition().subject().kind()) {
-      case MAINTENANCE -> addMaintenance(row.transition());
+      case MAINTENANCE -> addMaintenance(row);
       case CHECK -> addCheck(row.transition());
       case INSTANCE -> addInstance(row);
       case NODE -> addNode(row.transition());
       case KEY -> addKey(row);
-      case LOCK, LEADER, VOTERS, RESTORE, OVERLOAD -> {}
+      case RESTORE -> inMaintenance.clear();
+      case LOCK, LEADER, VOTERS, OVERLOAD -> {}
     }
+  }
+
+  Stream<Outage> all() {
+    return Stream.concat(
+        services.values().stream(), keys.values().stream().flatMap(it -> it.values().stream()));
   }
 
   Collection<Outage> ofServices() {
@@ -78,17 +95,22 @@ final class FailedRemovals {
     return keys;
   }
 
-  private void addMaintenance(Transition change) {
+  private void addMaintenance(Activity row) {
+    Transition change = row.transition();
     Subject subject = change.subject();
     update(
         inMaintenance,
         subject.node(),
         FoldedName.of(subject.serviceId()),
-        change.to().equals(Transition.ON));
+        change.to().equals(Transition.ON) && row.id() > evictedId);
   }
 
   private void addCheck(Transition change) {
     Subject subject = change.subject();
+    if (change.isFailure()) { // which no check is in maintenance mode
+      update(inMaintenance, subject.node(), FoldedName.of(subject.serviceId()), false);
+      update(inMaintenance, subject.node(), FoldedName.of(""), false);
+    }
     if (subject.serviceId().isEmpty()) {
       update(criticalChecks, subject.node(), subject.checkId(), change.to().equals(Check.CRITICAL));
     }
@@ -158,7 +180,8 @@ final class FailedRemovals {
       folder.computeIfPresent(key, (_, known) -> known.precedes(row) ? null : known);
     }
     if (change.to().equals(Transition.REMOVED) && change.from().equals(Check.CRITICAL)) {
-      folder.putIfAbsent(key, outage(row, "its check was critical"));
+      String reason = change.reason().isEmpty() ? "its check was critical" : change.reason();
+      folder.putIfAbsent(key, outage(row, reason));
     }
   }
 

@@ -39,21 +39,24 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
   public static Outages of(Snapshot snapshot, long nowMillis) {
     Snapshot state = snapshot.lastExact();
     List<OutageNote> notes = OutageNote.all(state);
-    Map<Bytes, Outage> present = new LinkedHashMap<>();
-    if (areTracked(state)) {
-      stillMissing(state, replay(state, notes))
-          .filter(outage -> nowMillis < outage.endMillis())
-          .forEach(outage -> present.put(outage.name(), outage));
+    if (!areTracked(state)) {
+      return new Outages(List.of(), notes);
     }
+    FailedRemovals removals = replay(state, notes);
+    Map<Bytes, Outage> removed = byName(removals.all(), nowMillis);
+    Map<Bytes, Outage> present = byName(stillMissing(state, removals), nowMillis);
 
-    // Dismissals come first, because they make the copies of their outages obsolete.
+    // Dismissals come first, because they make the copies of their outages obsolete. One stays
+    // while another key hides its outage, which would otherwise return when that key leaves.
     List<OutageNote> obsolete = new ArrayList<>();
     for (OutageNote.Type type : List.of(OutageNote.Type.DISMISSAL, OutageNote.Type.COPY)) {
+      boolean isDismissal = type == OutageNote.Type.DISMISSAL;
       for (OutageNote note : notes.stream().filter(it -> it.type() == type).toList()) {
-        Outage outage = present.get(note.outage().name());
+        Outage outage = (isDismissal ? removed : present).get(note.outage().name());
         if (outage == null || note.outage().precedes(outage.removal())) {
           obsolete.add(note);
-        } else if (type == OutageNote.Type.DISMISSAL) {
+        } else if (isDismissal) {
+          removed.remove(outage.name());
           present.remove(outage.name());
         }
       }
@@ -61,8 +64,19 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
     return new Outages(List.copyOf(present.values()), obsolete);
   }
 
+  /// Leaves out those that have ended with time.
+  private static Map<Bytes, Outage> byName(Stream<Outage> outages, long nowMillis) {
+    Map<Bytes, Outage> found = new LinkedHashMap<>();
+    outages.filter(it -> nowMillis < it.endMillis()).forEach(it -> found.put(it.name(), it));
+    return found;
+  }
+
   private static FailedRemovals replay(Snapshot state, List<OutageNote> notes) {
-    var removals = new FailedRemovals();
+    var removals =
+        new FailedRemovals(
+            state.version() < StateVersion.FAIR_ACTIVITY
+                ? ActivityStatus.of(state, WatchSet.NONE).dropped().id()
+                : 0);
     notes.stream()
         .filter(note -> note.type() == OutageNote.Type.COPY)
         .forEach(note -> removals.assume(note.outage()));

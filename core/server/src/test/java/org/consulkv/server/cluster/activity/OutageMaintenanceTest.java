@@ -18,8 +18,11 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
 import org.consulkv.state.outage.OutageNote;
@@ -30,6 +33,7 @@ import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,13 +62,13 @@ class OutageMaintenanceTest {
     log.propose(CommandCodec.encode(command, stamp)).join();
   }
 
-  private void kill(String service) {
+  private void putCheck(String service, String id, String status) {
     var check =
         new Check(
             "a",
-            service,
+            id,
             "c",
-            Check.CRITICAL,
+            status,
             "",
             "why",
             service,
@@ -83,7 +87,20 @@ class OutageMaintenanceTest {
             false,
             Optional.of(Service.of("a", service, service, 80)),
             List.of(check)));
+  }
+
+  private void kill(String service) {
+    putCheck(service, service, Check.CRITICAL);
     apply(new CatalogCommand.Deregister("a", service, ""));
+  }
+
+  /// The key depends on the check of the service `web`.
+  private void putKey(String name) {
+    var check = new Binding.CheckRef("a", "web");
+    apply(new KvCommand.Set(Key.of(name), Bytes.EMPTY, 0));
+    apply(
+        new ExtendedKvCommand.Bind(
+            Key.of(name), new Binding(List.of(check), null, Duration.ofMinutes(1))));
   }
 
   private List<Outage> outages() {
@@ -139,5 +156,56 @@ class OutageMaintenanceTest {
     time.advance(Duration.ofMinutes(1));
     assertThat(names(outages())).doesNotContain("web");
     assertThat(OutageNote.all(store.snapshot())).hasSizeLessThanOrEqualTo(1001);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void aFloodThatEvictsTheEndOfAMaintenanceHidesNoOutage(int version) {
+    start(version);
+    putCheck("web", Check.SERVICE_MAINTENANCE + "web", Check.CRITICAL);
+    for (int i = 0; i < 100; i++) {
+      kill("evil-first-" + i); // uses up the rows with priority
+    }
+    apply(new CatalogCommand.Deregister("a", "", Check.SERVICE_MAINTENANCE + "web"));
+    putCheck("web", "web", Check.CRITICAL);
+    for (int i = 0; i < 8000; i++) {
+      kill("evil");
+    }
+
+    apply(new CatalogCommand.Deregister("a", "web", ""));
+
+    assertThat(ActivityStatus.of(store.snapshot(), WatchSet.NONE).dropped().id()).isPositive();
+    assertThat(names(outages())).contains("web");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void aKeyThatIsDeletedForANamedCheckIsDownFromStateVersion4(int version) {
+    start(version);
+    putCheck("web", "web", Check.CRITICAL);
+    putKey("pool/a");
+
+    time.advance(Duration.ofMinutes(30));
+
+    assertThat(store.snapshot().first(KvTable.ID, Key.of("pool/a"), WatchSet.NONE)).isEmpty();
+    assertThat(outages().stream().map(it -> it.subject().key().toUtf8()))
+        .isEqualTo(version == 4 ? List.of("pool/a") : List.of());
+  }
+
+  @Test
+  void aDismissalOutlastsAnotherKeyThatComesAndGoes() {
+    Server server = start(4);
+    putCheck("web", "web", Check.CRITICAL);
+    putKey("pool/a");
+    time.advance(Duration.ofMinutes(30));
+    var dismiss = new OutageOperations.Dismiss("", "pool/a");
+    assertThat(server.gateway().execute(Envelope.ofSystem(), dismiss).join()).isTrue();
+
+    putCheck("web", "web", Check.PASSING);
+    putKey("pool/b");
+    time.advance(Duration.ofMinutes(5));
+    apply(new KvCommand.Delete(Key.of("pool/b")));
+
+    assertThat(outages()).isEmpty();
   }
 }
