@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
@@ -24,7 +23,6 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.DirectoryReader;
 import org.consulkv.cli.directory.DirectoryUpdate;
 import org.consulkv.cli.directory.Exclusions;
-import org.consulkv.cli.directory.RelativeNames;
 import org.consulkv.cli.flag.Flag;
 
 /// `consul kv sync`.
@@ -80,7 +78,7 @@ public final class KvSync extends ClientCommand {
     if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
       return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
     }
-    String prefix = folder(KeyArgument.of(arguments.subList(1, 2)));
+    String prefix = FolderWatch.folder(KeyArgument.of(arguments.subList(1, 2)));
     var exclusions = new Exclusions(hidden.isOn(), exclude.all());
     if (toFiles.isOn() && prune.isOn() && !client.hasToken() && controlsAccess(client)) {
       return terminal.fail(
@@ -149,19 +147,6 @@ public final class KvSync extends ClientCommand {
     }
     update.apply();
     return applied(plan, keys.index(), terminal);
-  }
-
-  /// Ends the prefix with a slash, so that `app` does not include `apple`.
-  private static String folder(String prefix) {
-    if (prefix.isEmpty()) {
-      return prefix;
-    }
-    String name = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
-    Optional<String> problem = RelativeNames.problem(name);
-    if (problem.isPresent()) {
-      throw new CommandError("Error! PREFIX " + problem.get());
-    }
-    return name + "/";
   }
 
   private SyncedPrefix read(Client client, String prefix, Terminal terminal) {

@@ -31,14 +31,22 @@ record SyncedPrefix(
     String index,
     boolean filtered,
     Map<String, byte[]> values,
-    Map<String, Long> flags) {
+    Map<String, Long> flags,
+    Map<String, Long> modifyIndexes) {
 
   private static final int CONFLICT = 409;
   private static final int TOO_LARGE = 413;
 
-  /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
   static SyncedPrefix read(Client client, String prefix) {
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
+    return read(request(client, prefix), prefix);
+  }
+
+  static Request request(Client client, String prefix) {
+    return client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
+  }
+
+  /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
+  static SyncedPrefix read(Request request, String prefix) {
     try (Response response = KvPair.orExplained(request.send())) {
       String index = response.header("X-Consul-Index");
       if (index.isEmpty()) {
@@ -47,6 +55,7 @@ record SyncedPrefix(
       Map<String, byte[]> values = new HashMap<>();
       var budget = new ValueBudget();
       Map<String, Long> flags = new HashMap<>();
+      Map<String, Long> modifyIndexes = new HashMap<>();
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (!pair.key().startsWith(prefix)) {
           throw new ClientError("the list contains a key outside " + prefix);
@@ -62,10 +71,11 @@ record SyncedPrefix(
                     + "\", because their names are not UTF-8. Rename them.");
           }
           flags.put(name, pair.flags());
+          modifyIndexes.put(name, pair.modifyIndex());
         }
       }
       boolean filtered = response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
-      return new SyncedPrefix(prefix, index, filtered, values, flags);
+      return new SyncedPrefix(prefix, index, filtered, values, flags, modifyIndexes);
     }
   }
 

@@ -1,0 +1,42 @@
+package org.consulkv.cli.rollout;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonObject;
+
+/// The instances of a service at one index.
+///
+/// @param isFiltered whether there are instances that the token may not read
+public record InstanceList(List<Instance> instances, long index, boolean isFiltered) {
+
+  /// The time that a request may take beyond its wait. After it, the cluster counts as lost.
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// Reads the list when its index is above `after`, or when the wait has ended.
+  ///
+  /// @param after 0 to read it at once
+  /// @throws ClientError if the request fails
+  public static InstanceList read(Client client, String service, long after, Duration wait) {
+    Request request =
+        client
+            .withTimeout(wait.plus(TIMEOUT))
+            .get("/v1/health/service/" + PercentEncoding.segment(service));
+    request.paramIf(after > 0, "index", Long.toString(after));
+    request.paramIf(after > 0, "wait", Math.max(1, wait.toMillis()) + "ms");
+    try (Response response = request.sendOk()) {
+      List<Instance> instances = new ArrayList<>();
+      while (response.nextElement() instanceof JsonObject entry) {
+        instances.add(Instance.of(entry));
+      }
+      return new InstanceList(
+          instances,
+          Response.parseIndex(response.header("X-Consul-Index")),
+          response.header("X-Consul-Results-Filtered-By-ACLs").equals("true"));
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package org.consulkv.cli.rollout;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when one instance may load one change. It has no clock and does no I/O: the caller shows
+/// it lists of instances until the decision is no longer [Wait].
+///
+/// The [Waves] are fixed at the first list that has the instance itself. Its turn comes when all
+/// instances of earlier waves have run the change for the bake time without failing. A warning is
+/// no failure, because such an instance is still in discovery.
+///
+/// Threading: confined to one thread.
+public final class Turn {
+
+  /// What the instance does next.
+  public sealed interface Decision {}
+
+  /// It loads the change.
+  public record Go(int wave) implements Decision {}
+
+  /// It looks again when the list changes, or else after some time.
+  ///
+  /// @param remaining the time after which it may go if nothing changes; null if that is unknown
+  public record Wait(String reason, @Nullable Duration remaining) implements Decision {}
+
+  /// It never loads this change.
+  public record Halt(Publication.Stop stop) implements Decision {}
+
+  private final String prefix;
+  private final String process;
+  private final Revision change;
+  private final Duration bake;
+
+  /// The names of the instances of earlier waves; null until the waves are fixed.
+  private @Nullable SortedSet<String> earlier;
+
+  private int wave;
+
+  /// Since when all earlier instances have run the change; null if one does not.
+  private @Nullable Long bakingSinceNanos;
+
+  /// @param own the publication of the instance
+  public Turn(Publication own, Revision change, Duration bake) {
+    prefix = own.prefix();
+    process = own.process();
+    this.change = change;
+    this.bake = bake;
+  }
+
+  /// Tells that the list could not be read. Nobody knows what happened meanwhile, so the bake time
+  /// starts again.
+  public void loseSight() {
+    bakingSinceNanos = null;
+  }
+
+  /// @param instances all of the service, read after the change was
+  public Decision observe(List<Instance> instances, long nowNanos) {
+    if (earlier == null) {
+      fixWaves(instances);
+    }
+    if (earlier == null) {
+      return new Wait(
+          "this instance is not in the list of its service. Either it is not registered yet, or"
+              + " the token lacks service:read or node:read",
+          null);
+    } else if (earlier.isEmpty()) {
+      return new Go(wave);
+    }
+    Map<String, Instance> byName = new HashMap<>();
+    instances.forEach(instance -> byName.put(instance.name(), instance));
+    Optional<Publication.Stop> stop = findStop(earlier, byName);
+    if (stop.isPresent()) {
+      return new Halt(stop.get());
+    }
+    if (!earlier.stream().map(byName::get).allMatch(this::runsChange)) {
+      bakingSinceNanos = null;
+      return new Wait(waitingForWaves(), null);
+    }
+    bakingSinceNanos = Objects.requireNonNullElse(bakingSinceNanos, nowNanos);
+    Duration remaining = bake.minusNanos(nowNanos - bakingSinceNanos);
+    return remaining.isPositive() ? new Wait(waitingForWaves(), remaining) : new Go(wave);
+  }
+
+  private String waitingForWaves() {
+    return "this instance is in wave " + wave;
+  }
+
+  private void fixWaves(List<Instance> instances) {
+    for (Instance instance : instances) {
+      Publication published = instance.publication();
+      if (published != null
+          && published.process().equals(process)
+          && published.prefix().equals(prefix)) {
+        Map<String, Integer> waves = Waves.assign(prefix, change, instances);
+        wave = waves.getOrDefault(instance.name(), Waves.NONE);
+        waves.values().removeIf(other -> other == Waves.NONE || other >= wave);
+        earlier = new TreeSet<>(waves.keySet());
+        return;
+      }
+    }
+  }
+
+  /// The stop that another instance has published counts too: it may have seen a failure that was
+  /// over before this instance looked.
+  private Optional<Publication.Stop> findStop(Set<String> names, Map<String, Instance> byName) {
+    Stream<Publication.Stop> seenHere =
+        names.stream().flatMap(name -> stopBy(name, byName.get(name)).stream());
+    Stream<Publication.Stop> seenByOthers =
+        byName.values().stream()
+            .map(Instance::publication)
+            .filter(published -> published != null && published.prefix().equals(prefix))
+            .map(Publication::stop)
+            .filter(stop -> stop != null && stop.index() == change.index());
+    return Stream.concat(seenHere, seenByOthers)
+        .max(Comparator.comparing(Publication.Stop::isFailure));
+  }
+
+  private Optional<Publication.Stop> stopBy(String name, @Nullable Instance instance) {
+    Publication published = instance == null ? null : instance.publication();
+    if (instance == null || published == null || !published.prefix().equals(prefix)) {
+      return stop(name + " has disappeared", false);
+    }
+    Publication.Refusal refusal = published.refusal();
+    if (refusal != null && refusal.revision().covers(change)) {
+      return stop(name + " has refused it: " + refusal.reason(), true);
+    }
+    return instance.state() == Instance.State.FAILING
+        ? stop(name + " fails: " + instance.problem(), true)
+        : Optional.empty();
+  }
+
+  private Optional<Publication.Stop> stop(String reason, boolean isFailure) {
+    return Optional.of(
+        new Publication.Stop(change.index(), Publication.shortened(reason), isFailure));
+  }
+
+  private boolean runsChange(@Nullable Instance instance) {
+    Publication published = instance == null ? null : instance.publication();
+    return instance != null
+        && published != null
+        && published.loaded().version().equals(change.version())
+        && (instance.state() == Instance.State.PASSING
+            || instance.state() == Instance.State.WARNING);
+  }
+}
