@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.catalog.NodeNames;
+import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
 
 /// The checks of one response at one time: the worst first, and then by node and ID.

@@ -1,10 +1,10 @@
 package org.consulkv.cli.health;
 
 import java.util.List;
-import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
 
 /// Warns of agentless instances without a check. They have no node check either, so they pass for

@@ -1,7 +1,7 @@
 package org.consulkv.cli.rollout;
 
 import java.util.List;
-import org.consulkv.cli.catalog.NodeNames;
+import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.ports.StartingOutput;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package org.consulkv.cli.services;
 
 import java.util.function.Consumer;
-import org.consulkv.cli.catalog.NodeNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.json.JsonObject;

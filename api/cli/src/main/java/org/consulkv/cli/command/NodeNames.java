@@ -1,4 +1,4 @@
-package org.consulkv.cli.catalog;
+package org.consulkv.cli.command;
 
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.cli.json.JsonObject;
@@ -32,7 +32,7 @@ public final class NodeNames {
   }
 
   /// @param node has the fields `Node` and `Address`
-  static String shown(JsonObject node) {
+  public static String shown(JsonObject node) {
     return isVirtual(node) ? NO_AGENT : node.text("Node");
   }
 }
