@@ -3,11 +3,11 @@ package org.consulkv.runtime.diagnostics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.consulkv.config.api.WatchConfig;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
@@ -83,10 +83,7 @@ public final class WatchProbe {
                       .completeOnTimeout("", timeout.toMillis(), TimeUnit.MILLISECONDS),
                   (token, problem) ->
                       new AlertWatch(
-                          watch.name(),
-                          token,
-                          problem,
-                          Stream.ofNullable(watch.delivery()).toList())));
+                          watch.name(), token, problem, Optional.ofNullable(watch.delivery()))));
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());

@@ -215,6 +215,26 @@ class DoctorTest extends ExaminedCluster {
               t.own.put("Agentless", true);
               t.refused.put("operator/upgrade", 409);
             }),
+        new Case(
+            "warning alerts-not-delivered alerts: refused",
+            t ->
+                t.share(t.server(0), t.server(1))
+                    .object("Delivery")
+                    .put("Failing", true)
+                    .put("LastError", "refused")),
+        new Case(
+            "critical alerts-not-delivered alerts: an alert has waited for 1m1s",
+            t -> t.share(t.server(0), t.server(1)).object("Delivery").put("LagMillis", 61_000)),
+        new Case(
+            "warning watch-token alerts on s1: its token may not read",
+            t -> t.share(t.server(0), t.server(1)).put("TokenStatus", "denied")),
+        new Case(
+            "warning watch-token alerts on s1: its token does not exist",
+            t -> t.share(t.server(0), t.server(1)).put("TokenStatus", "unknown")),
+        new Case(
+            "warning watch-handler alerts on s1: /a does not exist",
+            t -> t.share(t.server(0), t.server(1)).put("HandlerProblem", "/a does not exist")),
+        new Case("warning watch-single-sender alerts is only on s1", t -> t.share(t.server(0))),
         new Case("warning not-persistent s1", t -> t.server(0).put("Disk", new JsonObject())),
         new Case(
             "warning no-recent-snapshot no server knows of a snapshot, and the leader has no",
@@ -287,6 +307,7 @@ class DoctorTest extends ExaminedCluster {
                 t.own
                     .put("OverloadStartMillis", NOW - HOUR)
                     .put("OverloadEndMillis", NOW - HOUR / 6)),
+        new Case("a watch that is not shared", t -> t.share(t.server(0)).put("Delivery", null)),
         new Case("a daily snapshot by hand", t -> t.backups(0, NOW - DAY)),
         new Case("a weekly schedule", t -> t.backups(7 * DAY, NOW - 6 * DAY)),
         new Case("the first snapshot is not due", t -> t.backups(DAY, 0)),
@@ -321,6 +342,25 @@ class DoctorTest extends ExaminedCluster {
                 .filter(line -> line.matches("\\| `[a-z-]+` \\|.*"))
                 .map(line -> line.split("`", -1)[1]))
         .containsExactlyElementsOf(ids);
+  }
+
+  @Test
+  void acceptsAWatchThatAServerSharesWithAClientAgent() {
+    share(server(0), own);
+    assertThat(run()).as(out).isZero();
+  }
+
+  @Test
+  void assumesThatAnAgentWhichWasNotExaminedSharesAWatch() {
+    share(server(0));
+    members.add(member("web", 1));
+    assertThat(run()).as(out).isZero();
+
+    members.getLast().put("Status", 3);
+    assertThat(run()).as(out).isEqualTo(2);
+
+    servers.getLast().put("Vitals", null).put("Error", "unknown method");
+    assertThat(run()).as(out).isOne();
   }
 
   @Test
@@ -440,6 +480,7 @@ class DoctorTest extends ExaminedCluster {
     agent.close();
     assertThat(shell.run("doctor")).isEqualTo(1);
     assertThat(shell.out()).contains("connection refused", "systemctl status consul");
+    assertThat(shell.err()).doesNotContain("Example");
   }
 
   @Test

@@ -105,6 +105,13 @@ abstract class ExaminedCluster {
     peers.getLast().put("Healthy", false);
   }
 
+  /// Gives these agents the shared watch `alerts`, and returns what they all report about it.
+  JsonObject share(JsonObject... agents) {
+    JsonObject watch = parse("{'Name':'alerts','TokenStatus':'ok','Delivery':{'Sender':'s1'}}");
+    Stream.of(agents).forEach(agent -> agent.put("Watches", List.of(watch)));
+    return watch;
+  }
+
   void backups(long interval, long latest) {
     servers.forEach(it ->
         it.object("Vitals")

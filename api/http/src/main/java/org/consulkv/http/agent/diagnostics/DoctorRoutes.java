@@ -87,17 +87,18 @@ public record DoctorRoutes(Diagnostics diagnostics) {
   private static final JsonMapping<AlertWatch> WATCH =
       JsonMapping.of(AlertWatch.class)
           .field("Name")
-          .field("Token")
+          .field("TokenStatus")
           .field("HandlerProblem")
-          .field(
+          .computed(
               "Delivery",
               JsonMapping.of(AlertDelivery.class)
                   .field("Sender")
                   .field("LagMillis")
                   .field("LastError")
                   .field("ErrorTime")
-                  .field("Failing")
-                  .list());
+                  .field("Failing"),
+              watch -> watch.delivery().orElse(null),
+              FieldOption.NULLABLE);
 
   private static final JsonMapping<AgentDiagnostics> AGENT =
       JsonMapping.of(AgentDiagnostics.class)

@@ -84,6 +84,7 @@ final class Diagnosis {
     clocks();
     snapshots();
     WatchFindings.add(agents, report);
+    WatchFindings.addSingleSenders(agents, facts.members(), report);
     var registrations = new RegistrationFindings(report);
     registrations.conflicts(facts.conflicts());
     registrations.setting(agents, facts.upgrade());

@@ -257,6 +257,9 @@ enum Problem {
   WATCH_HANDLER(
       "A watch of the activity log cannot start its handler, so it sends no alerts",
       "Install the program, make it executable for the agent's user, or correct the watch."),
+  WATCH_SINGLE_SENDER(
+      "Only one server has a shared watch, so its alerts stop if that server fails",
+      "Copy the watch's configuration file to the other servers, and run \"consul reload\" there."),
   ACTIVITY_LOG_OFF(
       "The activity log is off, so a service that is removed while failing is not reported as down",
       """

@@ -13,6 +13,9 @@ final class WatchFindings {
   /// Longer than the lock of a dead sender usually lasts.
   private static final Duration MAX_LAG = Duration.ofMinutes(1);
 
+  /// The `Status` of a member that has left.
+  private static final int LEFT = 3;
+
   private WatchFindings() {}
 
   static void add(List<Fact> agents, Report report) {
@@ -22,7 +25,7 @@ final class WatchFindings {
       for (Fact watch : agent.objects("Watches")) {
         String name = watch.text("Name");
         String subject = name + " on " + agent.text("Node") + ": ";
-        switch (watch.text("Token")) {
+        switch (watch.text("TokenStatus")) {
           case "denied" ->
               report.add(
                   Report.Severity.WARNING,
@@ -41,7 +44,8 @@ final class WatchFindings {
               Problem.WATCH_HANDLER,
               subject + watch.text("HandlerProblem"));
         }
-        for (Fact delivery : watch.objects("Delivery")) {
+        Fact delivery = watch.object("Delivery");
+        if (delivery.json().isObject()) {
           // An agent that cannot read the keys knows no sender.
           deliveries.merge(
               name, delivery, (one, other) -> one.text("Sender").isEmpty() ? other : one);
@@ -62,5 +66,36 @@ final class WatchFindings {
             name + ": an alert has waited for " + GoDuration.format(lag));
       }
     });
+  }
+
+  /// Warns of a shared watch that only one of several servers has. Any agent may share a watch, and
+  /// one that is not the sender leaves no trace. So this finds nothing unless all were examined.
+  static void addSingleSenders(List<Fact> agents, List<Fact> members, Report report) {
+    List<String> examined = agents.stream().map(agent -> agent.text("Node")).toList();
+    // The list omits the members that the token may not read.
+    boolean examinedAll =
+        agents.stream().allMatch(agent -> agent.number("Members") <= members.size())
+            && members.stream()
+                .allMatch(it -> it.number("Status") == LEFT || examined.contains(it.text("Name")));
+    List<Fact> servers = agents.stream().filter(agent -> agent.isTrue("Server")).toList();
+    if (!examinedAll || servers.size() < 2) {
+      return;
+    }
+    for (Fact server : servers) {
+      for (Fact watch : server.objects("Watches")) {
+        String name = watch.text("Name");
+        if (watch.object("Delivery").json().isObject()
+            && agents.stream().filter(agent -> hasWatch(agent, name)).count() == 1) {
+          report.add(
+              Report.Severity.WARNING,
+              Problem.WATCH_SINGLE_SENDER,
+              name + " is only on " + server.text("Node"));
+        }
+      }
+    }
+  }
+
+  private static boolean hasWatch(Fact agent, String name) {
+    return agent.objects("Watches").stream().anyMatch(watch -> watch.text("Name").equals(name));
   }
 }
