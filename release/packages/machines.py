@@ -7,7 +7,8 @@ import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-PACKAGES = ["systemd", "curl", "iproute2", "bind9-dnsutils", "rpm", "haproxy", "openssh-server", "procps", "python3"]
+PACKAGES = ["systemd", "curl", "iproute2", "bind9-dnsutils", "rpm", "haproxy", "openssh-server", "procps", "psmisc",
+            "python3"]
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive"}
 TIMEOUT_SECONDS = 240
 
