@@ -23,9 +23,13 @@ final class KeyChanges {
   /// The limits of successive requests.
   private static final List<Integer> LIMITS = List.of(20, 1000, 20_000);
 
+  /// The folder of the shared watches, whose positions change with each row that they read.
+  private static final String WATCHES = "_watches";
+
   private final Client client;
   private final String path;
   private final Notices notices;
+  private final boolean includesWatches;
   private boolean isAvailable = true;
 
   /// The newest change that was read.
@@ -50,6 +54,7 @@ final class KeyChanges {
     this.client = client.forHints().withTimeout(ActivityQuery.TIMEOUT);
     this.path = "/v1/kv-history/" + PercentEncoding.key("/" + prefix);
     this.notices = notices;
+    includesWatches = prefix.startsWith(WATCHES);
   }
 
   /// False once the history has turned out to be disabled or denied.
@@ -134,7 +139,12 @@ final class KeyChanges {
       }
       if (!position.isAfter(newest) || time.isBefore(range.since())) {
         hasEnded = true;
-      } else if (rows.size() == limit) {
+        return;
+      }
+      if (!includesWatches && change.text("Key").startsWith(WATCHES + "/")) {
+        return;
+      }
+      if (rows.size() == limit) {
         hasEnded = true;
         isTruncated = true;
       } else if (!range.endsBefore(time)) {

@@ -135,6 +135,19 @@ class ActivityTest {
   }
 
   @Test
+  void omitsTheKeysOfSharedWatchesUnlessTheyAreSelected() {
+    String changes = list(change(12, "a"), change(11, "_watches/alerts/position"));
+    agent
+        .on(HISTORY, 200, changes)
+        .on(HISTORY.replace("/?", "/_watches/?"), 200, changes)
+        .otherwise(200, page(0, ""));
+
+    assertThat(run("-limit=1")).contains("Key a").doesNotContain("_watches");
+    assertThat(err.toString(UTF_8)).doesNotContain("left out");
+    assertThat(run("-key=_watches/")).contains("Key _watches/alerts/position");
+  }
+
+  @Test
   void omitsValuesFromJson() {
     agent.on(LOG, 200, page(0, "")).on(HISTORY, 200, list(change(11, "a")));
 

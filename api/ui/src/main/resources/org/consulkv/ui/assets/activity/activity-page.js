@@ -30,6 +30,8 @@ const KEY_CHANGES = 200;
 const LISTED_CHANGES = 10;
 /** The strips of each group, and the services: if few have a problem, at most, and on a narrowed page. */
 const LANES = { least: 3, most: 6, narrowed: 50 };
+/** The folder of the shared watches, whose positions change with each row that they read. */
+const WATCHES = "_watches";
 const STEP_MILLIS = 5000;
 const DEFAULT_RANGE = "1h";
 /** @type {Record<string, string>} */
@@ -91,7 +93,7 @@ export default class ActivityPage extends View {
         log: data,
         failures: summary ? selectedFailures(summary) : [],
         keys: keys?.Keys.filter(isSelectedKey) ?? [],
-        changes: history.data?.filter((/** @type {KeyChange} */ it) => it.Time) ?? [],
+        changes: history.data?.filter(isListedChange) ?? [],
         maxListedChanges: key ? Infinity : LISTED_CHANGES,
         leaderlessSince: lost,
       }));
@@ -120,6 +122,10 @@ function selectedFailures({ Failures, Services }) {
 /** @param {KeyRow} key */
 const isSelectedKey = ({ Key, Node }) =>
   !param("service") && Key.startsWith(param("key")) && isChosen(Node, chosenNode());
+
+/** @param {KeyChange} change */
+const isListedChange = ({ Key, Time }) =>
+  Boolean(Time) && (param("key").startsWith(WATCHES) || !Key.startsWith(`${WATCHES}/`));
 
 function controls() {
   const end = until();
