@@ -75,7 +75,6 @@ class ThresholdsTest {
     assertThat(thresholds.on(PASSING)).isEmpty();
   }
 
-
   @Test
   void turnsCriticalAtTheNextFailureAfterResumingWithAWarningThatMayStandForFailures() {
     var thresholds = new Thresholds(new CheckDefinitionBuilder().thresholds(0, 1, 3).build());
