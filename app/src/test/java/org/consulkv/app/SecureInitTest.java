@@ -64,6 +64,7 @@ class SecureInitTest {
           -server=10.0.1 | IP address
           -server=10.0.0.1:8300 | without a port
           -server=127.0.0.1 | other machines
+          -server=127.0.0.11 | loopback addresses are refused
           -server=0.0.0.0 | other machines
           -server=10.0.0.1 -server=10.0.0.1 | twice
           -load-balancer=consul.example.com | needs a -server

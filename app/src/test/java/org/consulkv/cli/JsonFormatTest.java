@@ -13,8 +13,9 @@ class JsonFormatTest {
       ".* (create|delete|set-config|set-agent-token|write|translate-rules)|(completion|demo|migrate|secure|services)"
           + " .*|snapshot (save|restore)|kv"
           + " (bind|edit|heartbeat|import|purge|put|renew|sync|unbind)|operator limit set|operator"
-          + " raft (recover|remove-peer|transfer-leader)|operator upgrade finalize"
-          + "|agent|debug|demo|event|force-leave|join|keygen|leave|lock|login|logout|reload|validate";
+          + " raft (recover|remove-peer|transfer-leader)|operator upgrade finalize|alert"
+          + " (setup|test)|agent|debug|demo|event|force-leave|join|keygen|leave|lock|login"
+          + "|logout|reload|restart|validate";
 
   static Stream<String> readers() {
     return AllCommands.TABLE.names().stream()

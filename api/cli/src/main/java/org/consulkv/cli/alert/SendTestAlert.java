@@ -34,9 +34,9 @@ public final class SendTestAlert extends AlertCommand {
         "consul alert test [options]",
         "Sends a test alert through a shared watch",
         """
-        The agent that is the watch's sender delivers the alert as any other. The command
-        waits for that, and prints the last error if it fails. With ACLs, it needs
-        key:write on _watches/NAME/.
+        The agent that is the watch's sender delivers the alert as any other. The
+        command waits for that, and prints the last error if it fails. With ACLs, it
+        needs key:write on _watches/NAME/.
         """,
         "consul alert test");
   }

@@ -247,11 +247,6 @@ public final class Client {
       return any || attempted;
     }
 
-    /// Whether any request had a response.
-    public boolean any() {
-      return any;
-    }
-
     /// Whether a request had this query parameter, and the agent did not report it as ignored.
     public boolean isApplied(String parameter) {
       return applied.contains(parameter);

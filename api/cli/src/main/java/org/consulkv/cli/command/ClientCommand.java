@@ -47,7 +47,7 @@ public abstract class ClientCommand extends Command {
     }
     // A command that fails before it has called the agent was usually written wrongly.
     if (status == ExitCode.FAILED
-        && !client.usage().any()
+        && !client.usage().anyAttempt()
         && !terminal.hasAdvised()
         && !hasMisplacedOptions()) {
       describe().examples().stream().limit(2).forEach(it -> terminal.hint("Example: " + it));

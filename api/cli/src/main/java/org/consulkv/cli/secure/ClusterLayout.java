@@ -38,13 +38,20 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
     for (String value : serverValues) {
       InetAddress address =
           literal(value)
-              .filter(it -> !it.isAnyLocalAddress() && !it.isLoopbackAddress())
+              .filter(it -> !it.isAnyLocalAddress())
               .orElseThrow(() ->
                   new CommandError(
                       "Invalid -server " + Quoting.go(value),
                       List.of(
                           "Give the IP address at which the other machines reach the server,"
                               + " without a port. Repeat -server for each one.")));
+      if (address.isLoopbackAddress()) {
+        throw new CommandError(
+            "Invalid -server " + Quoting.go(value) + ": loopback addresses are refused",
+            List.of(
+                "Give the IP address at which the other machines reach the server. For a cluster"
+                    + " on one machine, run \"consul demo\"."));
+      }
       if (servers.contains(address)) {
         throw new CommandError("-server=" + value + " is given twice");
       }
