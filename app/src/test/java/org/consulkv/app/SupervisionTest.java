@@ -343,6 +343,11 @@ class SupervisionTest {
 
   /// @param kind of the agent: `local`, `agentless` or `hashicorp`
   private String run(String kind, String script) throws Exception {
+    return run(kind, script, folder);
+  }
+
+  /// Runs a script after the [#FUNCTIONS].
+  static String run(String kind, String script, Path folder) throws Exception {
     Map<String, String> variables =
         Map.of(
             "KIND",

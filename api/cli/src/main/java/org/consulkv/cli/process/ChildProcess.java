@@ -83,7 +83,7 @@ public final class ChildProcess implements AutoCloseable {
   }
 
   /// Sends a signal to the program alone, unless it has ended.
-  void send(Signal signal) {
+  public void send(Signal signal) {
     signal.sendTo(process.toHandle());
   }
 

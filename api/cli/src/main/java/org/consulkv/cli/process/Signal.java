@@ -37,7 +37,7 @@ public record Signal(int number) {
   private static final int OF_THE_JDK = 62;
 
   /// Parses a number, or a name such as `QUIT` or `SIGQUIT` in any case.
-  static Optional<Signal> parse(String text) {
+  public static Optional<Signal> parse(String text) {
     int number =
         text.matches("[0-9]{1,2}")
             ? Integer.parseInt(text)

@@ -144,6 +144,11 @@ public final class SignalRelay implements AutoCloseable {
     child.terminate(signal, grace);
   }
 
+  /// Terminates the program with the signal for SIGTERM. A stop request is still the first one.
+  public void terminateForRestart(ChildProcess child, Duration grace) throws InterruptedException {
+    child.terminate(stopSignals.translation().apply(Signal.TERM), grace);
+  }
+
   @Override
   public synchronized void close() {
     if (catcher != null) {

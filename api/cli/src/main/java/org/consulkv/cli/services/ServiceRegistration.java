@@ -3,9 +3,14 @@ package org.consulkv.cli.services;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
@@ -14,6 +19,8 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.Retry;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.rollout.Publication;
+import org.jspecify.annotations.Nullable;
 
 /// One instance with a TTL check, which the agent or the cluster may lose at any time.
 ///
@@ -31,6 +38,9 @@ public final class ServiceRegistration {
 
   /// No agent removes an agentless instance before it has been critical for minutes.
   private static final Duration FINAL_RETRIES = Duration.ofSeconds(8);
+
+  /// Ten years: the check that carries a [Publication] says nothing about health.
+  private static final String CARRIER_TTL = "87600h";
 
   static final String GRACE_PERIOD = "GracePeriod";
 
@@ -53,6 +63,9 @@ public final class ServiceRegistration {
 
   private boolean registered;
   private boolean ended;
+
+  /// The check of the definition that carries the [Publication]; null if there is none.
+  private @Nullable JsonObject carrier;
 
   /// The token of the last registration, with which the agent writes the results of the checks.
   private String registeredWith = "";
@@ -122,7 +135,7 @@ public final class ServiceRegistration {
   }
 
   private Request fail(String reason) {
-    return update("fail", limited()).param("note", reason);
+    return update("fail", checkId(id), limited()).param("note", reason);
   }
 
   /// Ends the heartbeats for good, and leaves the instance critical.
@@ -149,15 +162,68 @@ public final class ServiceRegistration {
     requireNotEnded();
     if (!registered || !isKnown(pass(limited()).send())) {
       register();
-    } else if (!client.token().equals(registeredWith)) {
+    } else if (!client.token().equals(registeredWith) || !renewCarrier()) {
       define(false);
     }
+  }
+
+  /// An agent that restarts keeps a TTL check passing only if it has had a heartbeat.
+  ///
+  /// @return false if the check is lost
+  private boolean renewCarrier() {
+    return carrier == null || isKnown(update("pass", Publication.checkId(id), limited()).send());
   }
 
   private void requireNotEnded() {
     if (ended) {
       throw new ClientError("the instance has ended");
     }
+  }
+
+  /// The name of the service.
+  String name() {
+    return JsonObject.textOf(service.find("Name"));
+  }
+
+  /// Adds the check that carries a [Publication] to the definition, before the first registration.
+  synchronized void addPublication(String notes) {
+    carrier =
+        new JsonObject()
+            .put("CheckID", Publication.checkId(id))
+            .put("Name", "Configuration")
+            .put("TTL", CARRIER_TTL)
+            .put("Status", "passing")
+            .put("Notes", notes);
+    List<JsonObject> checks = new ArrayList<>(service.objects("Checks"));
+    checks.add(carrier);
+    service.put("Checks", checks);
+  }
+
+  /// Replaces the [Publication], also in the definition for a later registration.
+  synchronized void publish(String notes) {
+    requireNotEnded();
+    JsonObject defined = Objects.requireNonNull(carrier).put("Notes", notes);
+    var check = new JsonObject().put("ID", defined.get("CheckID")).put("ServiceID", id);
+    Stream.of("Name", "TTL", "Status", "Notes").forEach(it -> check.put(it, defined.get(it)));
+    addressed(limited().put("/v1/agent/check/register")).jsonBody(check).sendOk().close();
+  }
+
+  /// Returns the checks of the instance as its agent has them, including its maintenance mode.
+  List<JsonObject> checks() {
+    JsonObject checks =
+        placement.read(
+            limited().get("/v1/agent/checks").param("filter", "ServiceID == " + Quoting.go(id)));
+    return checks.names().stream().map(checks::object).toList();
+  }
+
+  synchronized void setMaintenance(boolean isOn, String reason) {
+    requireNotEnded();
+    Request request =
+        limited()
+            .put("/v1/agent/service/maintenance/" + PercentEncoding.segment(id))
+            .param("enable", Boolean.toString(isOn));
+    request.paramIfGiven("reason", reason);
+    addressed(request).sendOk().close();
   }
 
   /// Returns the address that the catalog has for the instance; empty unless it is agentless.
@@ -174,12 +240,11 @@ public final class ServiceRegistration {
   }
 
   public Request pass(Client through) {
-    return update("pass", through);
+    return update("pass", checkId(id), through);
   }
 
-  private Request update(String verb, Client through) {
-    return addressed(
-        through.put("/v1/agent/check/" + verb + "/" + PercentEncoding.segment(checkId(id))));
+  private Request update(String verb, String check, Client through) {
+    return addressed(through.put("/v1/agent/check/" + verb + "/" + PercentEncoding.segment(check)));
   }
 
   /// Removes the instance for good. It may be repeated.

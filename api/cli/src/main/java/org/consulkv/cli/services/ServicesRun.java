@@ -23,6 +23,7 @@ import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.process.ChildProcess;
 import org.consulkv.cli.process.SignalRelay;
+import org.jspecify.annotations.Nullable;
 
 /// `consul services run`.
 ///
@@ -65,6 +66,8 @@ public final class ServicesRun extends ClientCommand {
           "true",
           "Keeps the instance critical until -port accepts TCP connections");
 
+  private final ConfigurationFlags configurationFlags = new ConfigurationFlags(flags);
+
   public ServicesRun() {
     super(RequestScope.NAMESPACE, "Error registering service");
   }
@@ -102,6 +105,10 @@ public final class ServicesRun extends ClientCommand {
         gets that signal, or the -stop-signal, after -drain. Other signals, such as
         SIGHUP, are passed on at once. PROGRAM must stay in the foreground.
 
+        With -config, PROGRAM starts with the keys as files. Instances load a change
+        in waves: one, then a quarter, then the rest. If -validate rejects it, or
+        PROGRAM exits within -bake, the former files stay and later waves stop.
+
         If PROGRAM fails by itself, the instance stays critical and shows the exit
         status. The exit status is that of PROGRAM; it is 127 if PROGRAM cannot be
         started, and 1 if the agent refuses the instance.
@@ -109,6 +116,7 @@ public final class ServicesRun extends ClientCommand {
         "consul services run -name=web -port=8080 -- ./web",
         "consul services run -name=api -port=9000 -http=http://localhost:9000/up -- ./api",
         "consul services run -name=web -port=80 -stop-signal=QUIT -- nginx -g 'daemon off;'",
+        "consul services run -name=web -port=8080 -config=config/web/:/run/web -- ./web",
         "consul services run -agentless -name=web -address=10.0.0.5 -port=8080 -- ./web");
   }
 
@@ -123,6 +131,11 @@ public final class ServicesRun extends ClientCommand {
     boolean awaitsPort = awaitPort.isOn() && serviceFlags.port() > 0;
     var port = new ServicePort(serviceFlags.address(), (int) serviceFlags.port());
     var stopSignals = SignalRelay.StopSignals.of(stopSignal, received -> received);
+    var timing =
+        new Restart.Timing(
+            awaitsPort ? port : null, notNegative(grace), drain.duration(), killAfter.duration());
+    ConfigurationFlags.Options options =
+        configurationFlags.options(terminal.environment()).orElse(null);
     if (awaitsPort && port.isOpen()) {
       // Its program would fail, and take the registration of the running one with it.
       return terminal.fail(
@@ -134,7 +147,11 @@ public final class ServicesRun extends ClientCommand {
     if (serviceFlags.port() == 0) {
       terminal.error("Note: without -port, the instance is healthy at once and has no port");
     }
-    try (var interrupt = InterruptHandler.watch(stopTime);
+    try (var configuration =
+            options == null
+                ? null
+                : Configuration.load(options, timing, registration, client, terminal);
+        var interrupt = InterruptHandler.watch(stopTime);
         var signals = SignalRelay.start(stopSignals, interrupt);
         var service = new SupervisedService(registration, client, ttl.duration(), terminal)) {
       service.register();
@@ -145,14 +162,12 @@ public final class ServicesRun extends ClientCommand {
         boolean _ = service.leave();
         status = signals.statusOfRequest();
       } else {
-        try (var child = ChildProcess.start(program, terminal.environment(), true)) {
-          signals.forwardTo(child);
-          service.passWhenReady(awaitsPort ? port : null, child.ended(), notNegative(grace));
-          CompletableFuture.anyOf(child.ended(), interrupt.interrupted()).join();
+        try (var started = new Program(program, terminal.environment(), signals)) {
+          supervise(started, configuration, service, timing, signals, interrupt);
           status =
               signals.checkForStop()
-                  ? drainAndStop(child, service, signals)
-                  : reportExit(child, service, signals, terminal);
+                  ? drainAndStop(started.child(), service, signals, terminal)
+                  : reportExit(started.child(), service, signals, terminal);
         } catch (IOException e) {
           terminal.error("Error starting the program: " + e.getMessage());
           service.fail("The program could not be started: " + e.getMessage());
@@ -167,13 +182,39 @@ public final class ServicesRun extends ClientCommand {
     }
   }
 
+  /// Returns when a stop is requested, or the program has ended for good.
+  private static void supervise(
+      Program program,
+      @Nullable Configuration configuration,
+      SupervisedService service,
+      Restart.Timing timing,
+      SignalRelay signals,
+      InterruptHandler interrupt)
+      throws IOException, InterruptedException {
+    var over = new CompletableFuture<Void>();
+    try {
+      service.passWhenReady(timing.port(), over, timing.grace());
+      if (configuration == null) {
+        CompletableFuture.anyOf(program.child().ended(), interrupt.interrupted()).join();
+      } else {
+        configuration.supervise(program, signals, interrupt.interrupted());
+      }
+    } finally {
+      over.complete(null);
+    }
+  }
+
   /// Leaves discovery, lets the calls to the program end, and stops it. The stop was requested, so
   /// no exit status counts as a crash.
   ///
   /// @return the exit status of the program
-  private int drainAndStop(ChildProcess child, SupervisedService service, SignalRelay signals)
+  private int drainAndStop(
+      ChildProcess child, SupervisedService service, SignalRelay signals, Terminal terminal)
       throws InterruptedException {
     boolean left = service.leave();
+    if (drain.duration().isPositive() && !child.ended().isDone()) {
+      terminal.error("Draining for " + drain.text() + ", and then stopping the program");
+    }
     boolean _ = child.awaitEnd(drain.duration());
     signals.terminate(child, killAfter.duration());
     if (!left) {
@@ -195,7 +236,7 @@ public final class ServicesRun extends ClientCommand {
             "The program has exited, so its background processes are stopped. If it is a daemon,"
                 + " run it in the foreground");
       }
-      return drainAndStop(child, service, signals);
+      return drainAndStop(child, service, signals, terminal);
     }
     service.fail("The program exited with " + status);
     signals.terminate(child, killAfter.duration());

@@ -1,0 +1,147 @@
+package org.consulkv.cli.services;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.directory.AtomicDirectory;
+import org.consulkv.cli.kv.FolderWatch;
+import org.consulkv.cli.rollout.InstanceList;
+import org.consulkv.cli.rollout.Publication;
+import org.consulkv.cli.rollout.Turn;
+import org.consulkv.cli.rollout.Waves;
+
+/// Takes one change up to the point where the program can get it: waits for the turn of the
+/// instance, writes the files aside, and validates them. Validation comes after the turn, so that
+/// even a value that harms the validating command reaches only one instance.
+///
+/// Threading: one thread at a time calls it. It must be virtual to be interrupted in a request.
+final class Preparation {
+
+  /// Bounds the time after which a lost cluster is noticed.
+  private static final Duration WAIT = Duration.ofSeconds(10);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// The end of a preparation.
+  sealed interface Outcome {}
+
+  /// The files can be activated.
+  record Ready(AtomicDirectory.Generation files, int wave) implements Outcome {}
+
+  /// The files cannot be written, or are invalid.
+  record Refused(String reason, int wave) implements Outcome {}
+
+  /// The turn will not come.
+  record Stopped(Publication.Stop stop) implements Outcome {}
+
+  private final ConfigurationFlags.Options options;
+  private final AtomicDirectory directory;
+  private final Client client;
+  private final String service;
+  private final Terminal terminal;
+
+  Preparation(
+      ConfigurationFlags.Options options,
+      AtomicDirectory directory,
+      Client client,
+      String service,
+      Terminal terminal) {
+    this.options = options;
+    this.directory = directory;
+    this.client = client;
+    this.service = service;
+    this.terminal = terminal;
+  }
+
+  /// @param own what the instance has published
+  /// @param keep files that may be needed again
+  Outcome inTurn(FolderWatch.Keys keys, Publication own, Set<AtomicDirectory.Generation> keep)
+      throws InterruptedException {
+    if (!options.takesTurns() || keys.isUrgent()) {
+      return now(keys, Waves.NONE, keep);
+    }
+    var turn = new Turn(own, keys.revision(), options.bake());
+    String said = "";
+    long index = 0;
+    Duration wait = WAIT;
+    while (true) {
+      String reason;
+      ClientError error = null;
+      try {
+        InstanceList list = InstanceList.read(client, service, index, wait);
+        index = Math.max(1, list.index());
+        switch (decide(turn, list)) {
+          case Turn.Go go -> {
+            return now(keys, go.wave(), keep);
+          }
+          case Turn.Halt halt -> {
+            return new Stopped(halt.stop());
+          }
+          case Turn.Wait waiting -> {
+            reason = waiting.reason();
+            wait =
+                Collections.min(
+                    List.of(Objects.requireNonNullElse(waiting.remaining(), WAIT), WAIT));
+          }
+        }
+      } catch (ClientError e) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        turn.loseSight();
+        index = 0;
+        error = e;
+        reason = "the instances of the service cannot be read: " + e.text();
+      }
+      if (!reason.equals(said)) {
+        said = reason;
+        terminal.error("Configuration " + keys.revision().version() + " waits: " + reason);
+      }
+      if (error != null) {
+        RetryDelay.REAL.beforeRetry(RETRY, error);
+      }
+    }
+  }
+
+  /// With a part of the list, each instance could take itself for the canary.
+  private static Turn.Decision decide(Turn turn, InstanceList list) {
+    if (list.isFiltered()) {
+      turn.loseSight();
+      return new Turn.Wait(
+          "the token may not read all instances of the service. Give it node:read", null);
+    }
+    return turn.observe(list.instances(), System.nanoTime());
+  }
+
+  /// Writes and validates the files without waiting for anybody.
+  Outcome now(FolderWatch.Keys keys, int wave, Set<AtomicDirectory.Generation> keep)
+      throws InterruptedException {
+    AtomicDirectory.Generation files;
+    try {
+      files = directory.stage(keys.revision().version(), keys.files(), keep);
+    } catch (CommandError e) {
+      return new Refused(e.text().replaceFirst("^Error! ", ""), wave);
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
+      return new Refused("the files cannot be written: " + e, wave);
+    }
+    Validation validation = options.validation();
+    try {
+      Optional<String> problem =
+          validation == null ? Optional.empty() : validation.problem(files.path());
+      return problem.isPresent() ? new Refused(problem.get(), wave) : new Ready(files, wave);
+    } catch (IOException e) {
+      return new Refused("-validate cannot be started: " + e.getMessage(), wave);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package org.consulkv.app;
+
+import java.nio.file.Path;
+import org.consulkv.testkit.tier.ProgramTier;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `consul services run -config` gives nginx its files, with ACLs and the least permissions. Each
+/// script has its own network and processes, which needs root.
+@ProgramTier
+@Timeout(240)
+class ConfigurationFilesTest {
+
+  /// - `put BODY` stores a configuration whose server has this body.
+  /// - `says TEXT` tests the answer of nginx.
+  /// - `published FILTER` tests the publication of the instance with jq.
+  private static final String FUNCTIONS =
+      """
+      cluster 'node_prefix "" { policy = "read" } key_prefix "config/web/" { policy = "read" }'
+      put() { sed "s|return 200 up;|$1|" nginx.conf | admin kv/config/web/nginx.conf -X PUT --data-binary @- -o /dev/null; }
+      says() { [ "$(curl -s localhost:8080)" = $1 ]; }
+      published() { admin health/checks/web | jq -e ".[] | select(.Name == \\"Configuration\\").Notes | fromjson | $1" >/dev/null; }
+      passes() { [ "$(admin 'health/service/web?passing' | jq length)" = 1 ]; }
+      NGINX="$WEB_SERVER -p $PWD -e nginx.log"
+      RUN="$RUN -config=config/web/:files -drain=0s -http=http://127.0.0.1:8080 -interval=1s"
+      """;
+
+  @TempDir private Path folder = Path.of("");
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "agentless"})
+  void aSignalLoadsOnlyValidFilesAndChangesNoStatus(String kind) throws Exception {
+    run(
+        kind,
+        """
+        $RUN -- true 2>run.log & status $! 1; grep -q 'no keys' run.log
+        put 'return 200 one;'
+        $RUN -reload=HUP -validate-timeout=2s \\
+          -validate="if [ -e {}/hang ]; then tail -f /dev/null; fi; $NGINX -t -c {}/nginx.conf" \\
+          -- $NGINX -c files/nginx.conf 2>run.log & run=$!
+        await passes; says one; pid=$(cat nginx.pid)
+        [ $(stat -Lc %a files/nginx.conf) = 600 ]
+        changed() { admin health/checks/web | jq '.[] | select(.Name == "Process").ModifyIndex'; }
+        before=$(changed)
+
+        put 'return 200 two;'; await says two; await published '.Wave == 1'
+        put 'nonsense;'; await published '.Refused.Reason | test("unknown directive")'
+        put 'return 200 two;'; admin kv/config/web/hang -X PUT -d x -o /dev/null
+        await published '.Refused.Reason | test("has not ended within 2s")'; await none tail
+        admin kv/config/web/hang/below -X PUT -d x -o /dev/null
+        await published '.Refused.Reason | test("both a file and a directory")'
+        admin 'kv/config/web/?recurse' -X DELETE -o /dev/null; await grep -q 'stay as they are' run.log
+        says two; passes; grep -q two files/nginx.conf
+        [ $(cat nginx.pid) = $pid ]; [ $(changed) = $before ]
+        kill $run; status $run 0; await unlisted
+
+        kill $server; wait $server || :
+        $RUN -- $NGINX -c files/nginx.conf 2>run.log &
+        await says two
+        """);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "agentless"})
+  void aRestartGoesBackFromFilesThatKillTheProgram(String kind) throws Exception {
+    run(
+        kind,
+        """
+        put 'return 200 one;'
+        $RUN -grace=4s -- $NGINX -c files/nginx.conf 2>run.log & run=$!
+        await passes; created=$(admin catalog/service/web | jq '.[].CreateIndex')
+        put 'return 200 two;'; await says two; await passes
+
+        put 'nonsense;'; await published '.Refused.Reason == "the program exited with 1"'
+        await says two; await passes
+        sed s/8080/8081/ nginx.conf | admin kv/config/web/nginx.conf -X PUT --data-binary @- -o /dev/null
+        await published '.Refused.Reason | test("did not listen within 4s")'
+        await says two; await passes
+
+        put 'return 500 bad;'; await says bad
+        fails() { admin health/state/critical | jq -e 'map(.Name) == ["HTTP"]' >/dev/null; }
+        await fails
+        put 'return 200 three;'; await says three; await passes; published '.Wave == 0'
+
+        consul maint -enable -service=web -reason=repair
+        put 'return 200 four;'; await says four; put 'return 200 five;'; await says five
+        admin health/checks/web | grep -q repair
+        [ $(admin catalog/service/web | jq '.[].CreateIndex') = $created ]
+        kill $run; status $run 0; await unlisted; none nginx
+        """);
+  }
+
+  private void run(String kind, String script) throws Exception {
+    String _ = SupervisionTest.run(kind, FUNCTIONS + script, folder);
+  }
+}
