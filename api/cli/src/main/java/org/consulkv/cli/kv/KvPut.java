@@ -2,6 +2,7 @@ package org.consulkv.cli.kv;
 
 import java.io.File;
 import java.util.List;
+import java.util.OptionalLong;
 import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.FailureKind;
@@ -48,6 +49,7 @@ public final class KvPut extends ClientCommand {
       flags.toggle("fence", "With -acquire, prints the lock's fencing number");
   private final Flag message = KvWrite.messageFlag(flags);
   private final BindingFlags binding = new BindingFlags(flags);
+  private final GuardFlags guard = new GuardFlags(flags);
 
   public KvPut() {
     super(RequestScope.NAMESPACE, "Error! Failed writing data");
@@ -71,8 +73,10 @@ public final class KvPut extends ClientCommand {
         With -check, -http, -tcp, -grpc or -check-ttl, the key is health-checked: see
         "consul kv bind". These options replace all its checks; a write without them
         keeps them.
-        """,
+        """
+            + GuardFlags.HELP,
         "consul kv put app/color blue",
+        "consul kv put -guard=web -bake=2m config/web/pool 50",
         "consul kv put -ttl=30s workers/a idle",
         "consul kv put -message=\"ticket 481\" app/limit 200",
         "consul kv put -http=http://{value}/ready -probe-from=servers backends/a 10.0.0.5:8080",
@@ -106,6 +110,10 @@ public final class KvPut extends ClientCommand {
     if (base64.isOn()) {
       value = decode(value, terminal);
     }
+    guard.validate("acquire", "release", "session", "fence", "ttl");
+    if (guard.isSet()) {
+      return putGuarded(key, value, client, terminal);
+    }
     if ((acquire.isOn() || release.isOn()) && session.text().isEmpty()) {
       return terminal.fail("Error! Missing -session (required with -acquire and -release)");
     }
@@ -127,6 +135,21 @@ public final class KvPut extends ClientCommand {
       }
     }
     return status;
+  }
+
+  private int putGuarded(String key, byte[] value, Client client, Terminal terminal) {
+    if (binding.isSet()) {
+      return terminal.fail("Error! -guard cannot be combined with options for the key's checks");
+    }
+    if (!KvWrite.fitsInPath(key)) {
+      return terminal.fail(
+          "Error! KEY must not start with a slash, or have a part that is empty, . or ..");
+    }
+    OptionalLong expected =
+        cas.isOn() ? OptionalLong.of(modifyIndex.number()) : OptionalLong.empty();
+    var write = new GuardedWrite.OfKey(key, value, keyFlags.number(), expected, message.text());
+    long _ = guard.run(write, client, terminal);
+    return reportSuccess(key, terminal);
   }
 
   private static boolean namesFile(String value) {

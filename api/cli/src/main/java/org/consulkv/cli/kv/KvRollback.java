@@ -125,23 +125,31 @@ public final class KvRollback extends ClientCommand {
     return ExitCode.NO_MATCH;
   }
 
-  /// Says how to run a rollback. Repeats the options that select the keys and the cluster, but not
-  /// a token.
+  /// Says how to run a rollback.
   static String instruction(FlagSet flags, String options, String key) {
-    var line = new StringJoiner(" ").add("consul kv rollback");
-    String token = "";
-    for (FlagSet.Given given : flags.given()) {
-      String name = given.flag().name();
-      if (name.equals("token")) {
-        token = " with your -token";
-      } else if (given.flag().section().equals(FlagSet.COMMON) && !name.equals("stale")) {
-        line.add(ShellWords.quote("-" + name + "=" + given.value()));
-      }
-    }
-    line.add(options);
+    var line = new StringJoiner(" ").add(commandLine(flags, "rollback")).add(options);
     if (!key.isEmpty()) {
       line.add((key.startsWith("-") ? "-- " : "") + ShellWords.quote(key));
     }
-    return "run" + token + ":\n  " + line;
+    return instruction(flags, List.of(line.toString()));
+  }
+
+  /// Says to run commands that start with a [#commandLine].
+  static String instruction(FlagSet flags, List<String> commands) {
+    boolean hasToken = flags.given().stream().anyMatch(it -> it.flag().name().equals("token"));
+    return (hasToken ? "run with your -token:\n  " : "run:\n  ") + String.join("\n  ", commands);
+  }
+
+  /// Starts a subcommand of `consul kv`. Repeats the options that select the keys and the cluster,
+  /// but not a token.
+  static String commandLine(FlagSet flags, String subcommand) {
+    var line = new StringJoiner(" ").add("consul kv " + subcommand);
+    for (FlagSet.Given given : flags.given()) {
+      String name = given.flag().name();
+      if (given.flag().section().equals(FlagSet.COMMON) && !name.matches("token|stale")) {
+        line.add(ShellWords.quote("-" + name + "=" + given.value()));
+      }
+    }
+    return line.toString();
   }
 }

@@ -34,6 +34,7 @@ public final class KvSync extends ClientCommand {
   private final Flag expand =
       flags.toggle("expand", "Writes a key for each value in JSON, YAML and properties files");
   private final Flag message = KvWrite.messageFlag(flags);
+  private final GuardFlags guard = new GuardFlags(flags);
   private final Flag toFiles = flags.toggle("to-files", "Copies the keys to the directory");
   private final Flag diff = flags.toggle("diff", "Prints the lines that differ, secrets included");
   private final Flag hidden =
@@ -61,8 +62,10 @@ public final class KvSync extends ClientCommand {
         PREFIX is a folder; / stands for all keys. With -expand, the value of "host" in
         db.yaml becomes the key PREFIX/db/host. With -to-files, each file is replaced
         atomically, but not all of them at once.
-        """,
+        """
+            + GuardFlags.HELP,
         "consul kv sync -prune -expand -message=\"$COMMIT\" config app/",
+        "consul kv sync -guard=web config config/web/",
         "consul kv sync -prune -dry-run -diff config app/",
         "consul kv sync -to-files backup app/");
   }
@@ -78,6 +81,7 @@ public final class KvSync extends ClientCommand {
     if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
       return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
     }
+    guard.validate("to-files");
     String prefix = FolderWatch.folder(KeyArgument.of(arguments.subList(1, 2)));
     var exclusions = new Exclusions(hidden.isOn(), exclude.all());
     if (toFiles.isOn() && prune.isOn() && !client.hasToken() && controlsAccess(client)) {
@@ -129,7 +133,11 @@ public final class KvSync extends ClientCommand {
               + ", before that of -index. Nothing was written.");
     }
     String expected = index.isSet() ? index.text() : keys.index();
-    long written = keys.apply(client, plan, expected, message.text());
+    long written =
+        guard.isSet()
+            ? guard.run(
+                new GuardedWrite.OfFolder(keys, plan, expected, message.text()), client, terminal)
+            : keys.apply(client, plan, expected, message.text());
     return applied(plan, Long.toString(written), terminal);
   }
 

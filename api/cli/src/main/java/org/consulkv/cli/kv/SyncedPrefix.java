@@ -11,6 +11,7 @@ import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -83,24 +84,31 @@ record SyncedPrefix(
   ///
   /// @throws CommandError if a key has changed since the expected index
   long apply(Client client, SyncPlan plan, String expectedIndex, String message) {
+    return tryApply(client, plan, expectedIndex, message)
+        .orElseThrow(() ->
+            new CommandError(
+                "Error! Keys under \""
+                    + prefix
+                    + "\" have changed since index "
+                    + expectedIndex
+                    + ". Nothing was written; make a new plan."));
+  }
+
+  /// As [#apply], but returns empty if a key has changed.
+  OptionalLong tryApply(Client client, SyncPlan plan, String expectedIndex, String message) {
     Request request =
         client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
     request.paramIfGiven("message", message);
     try (Response response = withBody(request, plan).send()) {
       if (response.status() == CONFLICT) {
-        throw new CommandError(
-            "Error! Keys under \""
-                + prefix
-                + "\" have changed since index "
-                + expectedIndex
-                + ". Nothing was written; make a new plan.");
+        return OptionalLong.empty();
       }
       if (response.status() == TOO_LARGE) {
         throw new ClientError(response.unexpected().text() + largestValue(plan));
       }
       response.expect(200);
       JsonObject result = response.requiredObject();
-      return result.number("Index");
+      return OptionalLong.of(result.number("Index"));
     }
   }
 

@@ -1,0 +1,72 @@
+package org.consulkv.cli.kv;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.flag.FlagSet;
+
+/// The flags with which a write is undone if it harms a service.
+final class GuardFlags {
+  /// A paragraph for the help of a command.
+  static final String HELP =
+      """
+
+      With -guard, the command watches the service after the write. If a passing
+      instance fails or refuses the change, it restores the former values, unless
+      somebody has changed them again, and fails. The bake time starts when all
+      instances of "consul services run -config" have loaded the change. Ctrl-C undoes
+      nothing. The token needs service:read and node:read for all instances.
+      """;
+
+  private final FlagSet flags;
+  private final Flag services;
+  private final Flag bake;
+
+  GuardFlags(FlagSet flags) {
+    this.flags = flags;
+    services = flags.list("guard", "SERVICE", "Undoes the write if it makes this service fail");
+    bake =
+        flags.declare(
+            "bake",
+            FlagKind.DURATION,
+            "1m",
+            "Time for which the -guard services must stay passing");
+  }
+
+  boolean isSet() {
+    return services.isSet();
+  }
+
+  /// @param excluded the names of the command's flags that do not work with a guard
+  /// @throws CommandError if the flags do not fit together
+  void validate(String... excluded) {
+    if (!isSet()) {
+      if (bake.isSet()) {
+        throw new CommandError("Error! -bake needs -guard=SERVICE");
+      }
+      return;
+    }
+    if (services.all().contains("")) {
+      throw new CommandError("Error! -guard needs the name of a service");
+    }
+    if (!bake.duration().isPositive()) {
+      throw new CommandError("Error! -bake must be positive");
+    }
+    for (FlagSet.Given given : flags.given()) {
+      String name = given.flag().name();
+      if (List.of(excluded).contains(name) || (name.equals("stale") && given.flag().isOn())) {
+        throw new CommandError("Error! -guard cannot be combined with -" + name);
+      }
+    }
+  }
+
+  /// See [Guard#run].
+  long run(GuardedWrite write, Client client, Terminal terminal) {
+    List<String> names = services.all().stream().distinct().toList();
+    return new Guard(write, client, flags, terminal)
+        .run(new GuardedServices(client, names, bake.duration(), terminal));
+  }
+}

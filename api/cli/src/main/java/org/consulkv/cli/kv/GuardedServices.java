@@ -1,0 +1,175 @@
+package org.consulkv.cli.kv;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.rollout.Bake;
+import org.consulkv.cli.rollout.Instance;
+import org.consulkv.cli.rollout.InstanceList;
+
+/// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
+///
+/// Threading: confined to one thread.
+final class GuardedServices {
+
+  /// How long the guard tries to reach the cluster before it gives up.
+  static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(15);
+
+  /// The time in which all services are read once, if none changes.
+  private static final Duration ROUND = Duration.ofSeconds(1);
+
+  /// Of a longer time between two lists, the rest was an election or a pause, and does not count.
+  private static final Duration MAX_WATCHED = Duration.ofMillis(1500);
+
+  /// Limits the requests for a service that changes all the time.
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+  private final Client client;
+  private final Duration time;
+  private final Terminal terminal;
+  private final Map<String, List<Instance>> before = new LinkedHashMap<>();
+
+  /// Notes the instances before the write.
+  ///
+  /// @throws CommandError if a service could not show the effect of a write
+  GuardedServices(Client client, List<String> names, Duration time, Terminal terminal) {
+    this.client = client;
+    this.time = time;
+    this.terminal = terminal;
+    for (String name : names) {
+      InstanceList list = InstanceList.read(client, name, 0, Duration.ZERO);
+      if (list.isFiltered()) {
+        throw new CommandError(
+            "Error! Nothing was written: " + hiddenInstances(name),
+            List.of("-guard needs service:read for the service, and node:read for its nodes."));
+      }
+      if (list.instances().stream().noneMatch(it -> it.state() == Instance.State.PASSING)) {
+        throw new CommandError(
+            "Error! Nothing was written: service " + Quoting.go(name) + " has no passing instance",
+            List.of(
+                list.instances().isEmpty()
+                    ? "Check the name, and that the token has service:read and node:read."
+                    : "To repair a service that is down, write without -guard."));
+      }
+      before.put(name, list.instances());
+    }
+  }
+
+  private static String hiddenInstances(String service) {
+    return "the token may not read all instances of service " + Quoting.go(service);
+  }
+
+  /// Returns empty when the write has baked in all services, or else the verdict that ends it.
+  ///
+  /// @throws ClientError if a service could not be read for [#OUTAGE_TIMEOUT]
+  Optional<Bake.Verdict> watch(Collection<String> keys, long index) throws InterruptedException {
+    List<Service> services =
+        before.entrySet().stream()
+            .map(it -> new Service(it.getKey(), new Bake(it.getValue(), keys, index, time)))
+            .toList();
+    while (true) {
+      boolean isBaked = true;
+      for (Service service : services) {
+        Bake.Verdict verdict = service.next(ROUND.dividedBy(services.size())).orElse(null);
+        if (verdict instanceof Bake.Failed || verdict instanceof Bake.Stopped) {
+          return Optional.of(verdict);
+        }
+        isBaked &= verdict instanceof Bake.Healthy healthy && healthy.isBaked();
+      }
+      if (isBaked) {
+        return Optional.empty();
+      }
+      RetryDelay.REAL.pause(PAUSE);
+    }
+  }
+
+  /// The watch of one service.
+  ///
+  /// Threading: confined to one thread.
+  private final class Service {
+    private final String name;
+    private final Bake bake;
+    private long cursor;
+    private boolean isLost;
+    private long seenNanos = System.nanoTime();
+    private long reportedNanos;
+    private String reported = "";
+
+    Service(String name, Bake bake) {
+      this.name = name;
+      this.bake = bake;
+    }
+
+    /// Returns empty if the instances cannot be read now.
+    Optional<Bake.Verdict> next(Duration wait) throws InterruptedException {
+      InstanceList list;
+      try {
+        list = InstanceList.read(client, name, cursor, wait);
+        if (list.isFiltered()) {
+          throw new ClientError(hiddenInstances(name));
+        }
+      } catch (ClientError e) {
+        lose(e);
+        RetryDelay.REAL.beforeRetry(wait, e);
+        return Optional.empty();
+      }
+      Duration gap = since(seenNanos);
+      Duration watched = gap.compareTo(MAX_WATCHED) < 0 ? gap : MAX_WATCHED;
+      Bake.Verdict verdict = bake.observe(list.instances(), isLost ? Duration.ZERO : watched);
+      seenNanos = System.nanoTime();
+      isLost = false;
+      cursor = list.index();
+      if (verdict instanceof Bake.Healthy healthy) {
+        report(healthy);
+      }
+      return Optional.of(verdict);
+    }
+
+    private void lose(ClientError error) {
+      if (since(seenNanos).compareTo(OUTAGE_TIMEOUT) >= 0) {
+        throw error;
+      }
+      if (!isLost) {
+        terminal.error(
+            "Warning! Cannot watch " + name + ", so this time does not count: " + error.text());
+      }
+      isLost = true;
+      cursor = 0;
+      reported = "";
+    }
+
+    private void report(Bake.Healthy state) {
+      String counts =
+          (state.readers() == 0
+                  ? ""
+                  : state.loaded() + " of " + state.readers() + " have loaded the change, ")
+              + state.passing()
+              + " of "
+              + state.instances()
+              + " passing";
+      String line = counts + (state.isWaiting() ? ", at least " : ", ");
+      if (!line.equals(reported) || since(reportedNanos).compareTo(REPORT_INTERVAL) >= 0) {
+        Duration left = Duration.ofSeconds(Math.ceilDiv(state.remaining().toMillis(), 1000));
+        terminal.log(name + ": " + line + GoDuration.format(left) + " left");
+        reported = line;
+        reportedNanos = System.nanoTime();
+      }
+    }
+  }
+
+  static Duration since(long startNanos) {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+}

@@ -1,0 +1,194 @@
+package org.consulkv.cli.kv;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.jspecify.annotations.Nullable;
+
+/// A write and its reverse. Each is one check-and-set, so it may be sent again if its outcome is
+/// unknown. They need no permission beyond that of the plain write.
+sealed interface GuardedWrite {
+
+  /// Those keys of the write that exist at an index.
+  record Stored(long index, Map<String, KvPair> pairs) {}
+
+  /// The key, or the prefix of the folder.
+  String path();
+
+  /// The keys that it writes or deletes.
+  SortedSet<String> keys();
+
+  Stored read(Client client);
+
+  /// Whether a key has the content that this write gives it.
+  ///
+  /// @param pair null if the key does not exist
+  boolean isResult(String key, @Nullable KvPair pair);
+
+  /// Returns the index of the write, or empty if somebody else has written first.
+  OptionalLong apply(Client client, Stored before);
+
+  /// Returns false if somebody else has written since `current` was read.
+  boolean restore(Client client, Stored current, Stored before, String reason);
+
+  private static Stored download(Request request, SortedSet<String> keys) {
+    try (Response response = KvPair.orExplained(request.param("details", "").send())) {
+      Map<String, KvPair> pairs = new TreeMap<>();
+      for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
+        if (keys.contains(pair.key())) {
+          pairs.put(pair.key(), pair);
+        }
+      }
+      return new Stored(Response.parseIndex(response.header("X-Consul-Index")), pairs);
+    }
+  }
+
+  /// The write of `consul kv put`.
+  ///
+  /// @param expectedIndex that of `-cas`
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record OfKey(String path, byte[] value, long flags, OptionalLong expectedIndex, String message)
+      implements GuardedWrite {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int BAD_REQUEST = 400;
+
+    @Override
+    public SortedSet<String> keys() {
+      return new TreeSet<>(Collections.singleton(path));
+    }
+
+    @Override
+    public Stored read(Client client) {
+      return download(client.withTimeout(TIMEOUT).get(url()), keys());
+    }
+
+    private String url() {
+      return "/v1/kv/" + PercentEncoding.key(path);
+    }
+
+    @Override
+    public boolean isResult(String key, @Nullable KvPair pair) {
+      return pair != null && pair.flags() == flags && Arrays.equals(pair.value(), value);
+    }
+
+    /// Whether `-cas` forbids the write.
+    boolean isOutdated(Stored before) {
+      return expectedIndex.isPresent() && expectedIndex.getAsLong() != modifyIndex(before);
+    }
+
+    /// The response has no index, so it reads the key again. If that is already replaced, it
+    /// returns the least index that the write can have had.
+    @Override
+    public OptionalLong apply(Client client, Stored before) {
+      Request request = KvWrite.put(client.withTimeout(TIMEOUT), path, value, flags);
+      if (!send(request, before, message)) {
+        return OptionalLong.empty();
+      }
+      Stored after = read(client);
+      boolean isIntact = isResult(path, after.pairs().get(path));
+      return OptionalLong.of(isIntact ? modifyIndex(after) : before.index() + 1);
+    }
+
+    @Override
+    public boolean restore(Client client, Stored current, Stored before, String reason) {
+      try {
+        return send(reverse(client, before), current, reason);
+      } catch (ClientError e) {
+        if (e.status() != BAD_REQUEST) {
+          throw e;
+        }
+        // Servers without a history refuse a message.
+        return send(reverse(client, before), current, "");
+      }
+    }
+
+    private Request reverse(Client client, Stored before) {
+      Client limited = client.withTimeout(TIMEOUT);
+      KvPair former = before.pairs().get(path);
+      return former == null
+          ? limited.delete(url())
+          : KvWrite.put(limited, path, former.value(), former.flags());
+    }
+
+    private boolean send(Request request, Stored expected, String text) {
+      request.paramIfGiven("message", text);
+      return KvWrite.send(request.param("cas", Long.toString(modifyIndex(expected))));
+    }
+
+    private long modifyIndex(Stored stored) {
+      KvPair pair = stored.pairs().get(path);
+      return pair == null ? 0 : pair.modifyIndex();
+    }
+  }
+
+  /// The write of `consul kv sync`. A transaction could compare single keys, but is too small. So
+  /// the caller compares them, and the request requires that the folder is unchanged since.
+  ///
+  /// @param folder from which the plan was made
+  record OfFolder(SyncedPrefix folder, SyncPlan plan, String expectedIndex, String message)
+      implements GuardedWrite {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    @Override
+    public String path() {
+      return folder.prefix();
+    }
+
+    @Override
+    public SortedSet<String> keys() {
+      SortedSet<String> keys = new TreeSet<>();
+      plan.writes().keySet().forEach(name -> keys.add(path() + name));
+      plan.deletions().forEach(name -> keys.add(path() + name));
+      return keys;
+    }
+
+    @Override
+    public Stored read(Client client) {
+      return download(SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys());
+    }
+
+    @Override
+    public boolean isResult(String key, @Nullable KvPair pair) {
+      byte[] value = plan.writes().get(key.substring(path().length()));
+      return pair == null ? value == null : Arrays.equals(pair.value(), value);
+    }
+
+    @Override
+    public OptionalLong apply(Client client, Stored before) {
+      return send(client, plan, expectedIndex, message);
+    }
+
+    @Override
+    public boolean restore(Client client, Stored current, Stored before, String reason) {
+      SortedMap<String, byte[]> writes = new TreeMap<>();
+      SortedSet<String> deletions = new TreeSet<>();
+      for (String key : keys()) {
+        String name = key.substring(path().length());
+        byte[] former = plan.before().get(name);
+        if (former == null) {
+          deletions.add(name);
+        } else {
+          writes.put(name, former);
+        }
+      }
+      var reverse = new SyncPlan(plan.writes(), writes, deletions, 0);
+      return send(client, reverse, Long.toString(current.index()), reason).isPresent();
+    }
+
+    /// Each key gets the flags that it had in [#folder].
+    private OptionalLong send(Client client, SyncPlan changes, String index, String text) {
+      return folder.tryApply(client.withTimeout(TIMEOUT), changes, index, text);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package org.consulkv.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.ShellWords;
+import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+
+/// The commands with which a person undoes a guarded write if the guard cannot.
+///
+/// That is a rollback if the servers keep a history. Otherwise the former values go into a private
+/// temporary file: they may be secrets, which must not appear in the log of a pipeline. The file
+/// remains if the process is killed, or ends with an error that [refers to it][#needed].
+///
+/// Threading: confined to one thread, except [#instruction].
+final class ManualUndo implements AutoCloseable {
+  private static final int MAX_LISTED_KEYS = 5;
+
+  private final List<Path> files = new ArrayList<>();
+  private final String instruction;
+
+  /// @throws CommandError if the former values cannot be saved
+  ManualUndo(GuardedWrite write, GuardedWrite.Stored before, Client client, FlagSet flags) {
+    boolean isFolder = write instanceof GuardedWrite.OfFolder;
+    OptionalLong point = pointInHistory(client, write.path(), isFolder);
+    String how;
+    if (point.isPresent()) {
+      String options = (isFolder ? "-recurse -at=" : "-at=") + point.getAsLong();
+      how = KvRollback.instruction(flags, options, write.path());
+    } else {
+      how = KvRollback.instruction(flags, commandsWithoutHistory(write, before, flags));
+    }
+    instruction = "To undo it yourself, " + how;
+  }
+
+  /// Returns empty if there is no history, or the token may not use it.
+  private static OptionalLong pointInHistory(Client client, String path, boolean isFolder) {
+    Request preview = client.get("/v1/kv-rollback/" + PercentEncoding.key(path)).param("at", "now");
+    preview.paramIf(isFolder, "recurse", "");
+    try (Response response = preview.send()) {
+      return response.status() == 200
+          ? OptionalLong.of(response.requiredObject().number("At"))
+          : OptionalLong.empty();
+    }
+  }
+
+  private List<String> commandsWithoutHistory(
+      GuardedWrite write, GuardedWrite.Stored before, FlagSet flags) {
+    List<String> commands = new ArrayList<>();
+    if (!before.pairs().isEmpty()) {
+      List<JsonObject> export =
+          before.pairs().values().stream()
+              .map(pair ->
+                  new JsonObject()
+                      .put("key", pair.key())
+                      .put("flags", pair.flags())
+                      .put("value", pair.base64()))
+              .toList();
+      Path file = save(".json", JsonWriter.compact(export));
+      commands.add(KvRollback.commandLine(flags, "import") + " " + ShellWords.quote("@" + file));
+    }
+    List<String> created =
+        write.keys().stream().filter(key -> !before.pairs().containsKey(key)).toList();
+    String delete = KvRollback.commandLine(flags, "delete") + " -- ";
+    if (created.size() <= MAX_LISTED_KEYS) {
+      created.forEach(key -> commands.add(delete + ShellWords.quote(key)));
+    } else {
+      Path file = save(".keys", String.join("\0", created));
+      commands.add("xargs -0 -n 1 " + delete + "< " + ShellWords.quote(file.toString()));
+    }
+    return commands;
+  }
+
+  private Path save(String suffix, String text) {
+    try {
+      Path file = Files.createTempFile(TemporaryFile.directory(), "consul-undo-", suffix);
+      files.add(file);
+      return Files.write(file, text.getBytes(UTF_8));
+    } catch (IOException e) {
+      close();
+      throw new CommandError(
+          "Error! Nothing was written: cannot save the former values: " + e.getMessage(),
+          List.of("Set TMPDIR to a writable directory, or enable kv_history on the servers."));
+    }
+  }
+
+  String instruction() {
+    return instruction;
+  }
+
+  /// Returns an error that ends with the instruction, and keeps the files that it names.
+  CommandError needed(String message) {
+    files.clear();
+    return new CommandError(message + "\n" + instruction);
+  }
+
+  /// As [#needed(String)], after a failed request or an interrupt.
+  CommandError needed(String message, Exception cause) {
+    if (cause instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+      return needed(message + ": interrupted");
+    }
+    return needed(message + ": " + cause.getMessage());
+  }
+
+  /// A file that cannot be deleted is private, and must not change the result of the command.
+  @Override
+  public void close() {
+    for (Path file : files) {
+      boolean _ = file.toFile().delete();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package org.consulkv.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `-guard` of `consul kv put` and `sync`, with real processes and least permissions.
+@ProcessTier
+class KvGuardTest {
+  private static final String KEYS = "key_prefix \"app/\" { policy = \"write\" } ";
+  private static final String SERVICE = SecuredServer.READ_SERVICE + SecuredServer.READ_NODE;
+
+  /// `health` sets the check of `web`. `guarded` starts a command, and waits for its write.
+  private static final String FUNCTIONS =
+      """
+      api() { curl -sf -H 'X-Consul-Token: root' "$CONSUL_HTTP_ADDR/v1/$1" "${@:2}"; }
+      put() { api "kv/$1" -X PUT -d "$2" >/dev/null; }
+      show() { echo "$1=$(api "kv/$1?raw" || echo none)"; }
+      health() {
+        api catalog/register -X PUT -o /dev/null -d '{"Node": "n", "SkipNodeUpdate": true,
+          "Address": "10.0.0.9", "Check": {"Name": "protected", "ServiceID": "web",
+          "Status": "'$1'", "Output": "pool is empty"}}'
+      }
+      guarded() {
+        rm -f log; consul kv "$1" -guard=web -bake=1m "${@:2}" >log 2>&1 &
+        await grep -q 'passing.* left' log
+      }
+      finish() { wait $! || echo "status $?"; cat log; }
+      """;
+
+  @TempDir private Path folder = Path.of("");
+
+  @Test
+  void withdrawsABadValueFromAReaderThatKnowsNothingOfGuards() throws Exception {
+    String script =
+        """
+        put app/pool 10
+        export -f api health
+        consul watch -type=key -key=app/pool -shell=false bash -c \
+          'if grep -q YmFk; then health critical; else health passing; fi; touch ready' &
+        await test -e ready
+        consul kv put -guard=web -bake=1s app/pool 20
+        consul kv put -guard=web app/pool bad || echo "status $?"
+        show app/pool; api kv-history/app/pool
+        """;
+    assertThat(run(true, KEYS + SERVICE, script))
+        .containsSubsequence(
+            "consul kv rollback -at=",
+            "web: 1 of 1 passing, 1s left",
+            "Success!",
+            "Error! web on n fails: protected: pool is empty",
+            "The change was undone",
+            "status 1",
+            "app/pool=20",
+            "Guard undid the change at index",
+            "pool is empty");
+  }
+
+  @Test
+  void undoesExactlyTheKeysOfALargeSync() throws Exception {
+    String script =
+        """
+        put 'app/changed?flags=7' old; put 'app/deleted?flags=8' old
+        mkdir files; echo new >files/changed; for n in {1..200}; do echo >files/$n; done
+        guarded sync -prune files app/
+        put app/other theirs; health critical; finish
+        api 'kv/app/?keys' | tr -d ' \\n'; show app/changed; api 'kv/app/?recurse' | tr -d ' \\n'
+        """;
+    assertThat(run(true, KEYS + SERVICE, script))
+        .contains("status 1", "The change was undone", "app/changed=old")
+        .contains("[\"app/changed\",\"app/deleted\",\"app/other\"]", "\"Flags\":7", "\"Flags\":8");
+  }
+
+  @Test
+  void keepsALaterChangeAndRemovesACreatedKeyWithoutHistory() throws Exception {
+    String script =
+        """
+        guarded put app/a mine; put app/a theirs; health critical; finish; show app/a
+        health passing; guarded put app/b mine; health warning; finish; show app/b
+        """;
+    String keys = "key \"app/a\" { policy = \"write\" } key \"app/b\" { policy = \"write\" } ";
+    assertThat(run(false, keys + SERVICE, script))
+        .containsSubsequence(
+            "status 1", "somebody else has changed", "app/a=theirs", "was undone", "app/b=none");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void printsCommandsThatUndoAnInterruptedChange(boolean hasHistory) throws Exception {
+    String script =
+        """
+        put app/a s3cret; mkdir files; echo -n new >files/a; echo >files/b
+        export TMPDIR=$PWD
+        guarded sync files app/; kill $!; finish; show app/a
+        sed -n '/^Interrupted/,$s/^  //p' log | bash -e
+        show app/a; show app/b; ! grep s3cret log
+        """;
+    assertThat(run(hasHistory, KEYS + SERVICE, script))
+        .contains(hasHistory ? "kv rollback" : "kv import")
+        .containsSubsequence("status 1", "not undone", "app/a=new", "app/a=s3cret", "app/b=none");
+  }
+
+  @Test
+  void refusesBeforeWriting() throws Exception {
+    String script =
+        """
+        ! consul kv put -guard=web app/a 1
+        ! consul kv put -guard=web -ttl=1m app/a 1
+        health critical; ! consul kv put -token=root -guard=web app/a 1
+        show app/a
+        """;
+    assertThat(run(true, KEYS + SecuredServer.READ_SERVICE, script))
+        .containsSubsequence("may not read all", "with -ttl", "no passing instance", "app/a=none");
+  }
+
+  private String run(boolean hasHistory, String rules, String script) throws Exception {
+    try (var secured = new SecuredServer(true, "kv_history { enabled = " + hasHistory + " }")) {
+      Await.until(() ->
+          secured.agent.get("/v1/kv-history/a?token=root").startsWith(hasHistory ? "404" : "400"));
+      return BashScript.run(
+          FUNCTIONS + script,
+          folder,
+          Map.of(
+              "CONSUL_HTTP_ADDR",
+              "127.0.0.1:" + secured.agent.port,
+              "CONSUL_HTTP_TOKEN",
+              secured.token(rules).secret()));
+    }
+  }
+}
