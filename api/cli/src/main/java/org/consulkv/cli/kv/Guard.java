@@ -97,7 +97,7 @@ final class Guard {
     try {
       return write.apply(client, before).orElseThrow(this::conflict);
     } catch (ClientError e) {
-      if (!e.isTransient()) {
+      if (!e.kind().isOutage()) {
         throw e;
       }
       terminal.error("Warning! The outcome of the write is unknown; checking: " + e.text());
@@ -235,7 +235,7 @@ final class Guard {
           return result.get();
         }
       } catch (ClientError e) {
-        if (!e.isTransient() && !e.isRefusal()) {
+        if (!e.kind().isOutage()) {
           throw e;
         }
         if (!hasWarned) {

@@ -63,6 +63,9 @@ public final class Bake {
   /// The readers that were seen to run the write.
   private final Set<String> arrived = new HashSet<>();
 
+  /// The readers that were seen to start with the write.
+  private final Set<String> restarted = new HashSet<>();
+
   private boolean awaitsReaders;
   private Duration baked = Duration.ZERO;
   private Duration stalled = Duration.ZERO;
@@ -170,6 +173,11 @@ public final class Bake {
     boolean hasArrivals = false;
     for (Reader reader : readers) {
       String name = reader.instance().name();
+      // A reader publishes a revision just before it restarts, so it may have arrived too early.
+      // Only its first restart counts, or else other writes could prolong the time without end.
+      if (reader.hasLoaded() && !reader.runsWrite() && restarted.add(name)) {
+        arrived.remove(name);
+      }
       if (reader.runsWrite()) {
         hasArrivals |= arrived.add(name) && before.containsKey(name);
       } else if (!reader.hasLoaded() || (before.containsKey(name) && !arrived.contains(name))) {

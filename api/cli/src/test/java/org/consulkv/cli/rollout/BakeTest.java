@@ -62,6 +62,15 @@ class BakeTest {
   }
 
   @Test
+  void startsTheTimeAgainIfAReaderRestartsAfterItHasPublished() {
+    Bake bake = after(reader("a", PASSING, OLD));
+    assertThat(isBaked(bake, reader("a", PASSING, NEW))).isFalse();
+    assertThat(isBaked(bake, reader("a", STARTING, NEW))).isFalse();
+    assertThat(isBaked(bake, reader("a", PASSING, NEW))).isFalse();
+    assertThat(isBaked(bake, reader("a", PASSING, NEW))).isTrue();
+  }
+
+  @Test
   void doesNotWaitForAReaderOfAnotherFolder() {
     Instance other = reader("a", PASSING, loaded("other/", 1));
     assertThat(isBaked(after(other), other)).isTrue();

@@ -1,0 +1,5 @@
+/// Tests of `consul kv`.
+@NullMarked
+package org.consulkv.cli.rollout;
+
+import org.jspecify.annotations.NullMarked;
