@@ -1,4 +1,4 @@
-/// Tests of `consul kv`.
+/// Tests of the waves of a rollout, and of the verdict of a guard.
 @NullMarked
 package org.consulkv.cli.rollout;
 
