@@ -232,7 +232,11 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
   public void close() {
     threads.forEach(Thread::interrupt);
     try {
-      boolean _ = threads.isEmpty() || threads.getFirst().join(STOP_TIMEOUT);
+      // The first thread runs the rounds, and releases the lock.
+      Optional<Thread> rounds = threads.stream().findFirst();
+      if (rounds.isPresent()) {
+        boolean _ = rounds.get().join(STOP_TIMEOUT);
+      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

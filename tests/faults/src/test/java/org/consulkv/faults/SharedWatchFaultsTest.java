@@ -227,6 +227,6 @@ class SharedWatchFaultsTest {
   }
 
   private static void await(String goal, BooleanSupplier condition) {
-    Await.until(Duration.ofMinutes(3), condition::getAsBoolean, () -> goal);
+    Await.until(Duration.ofMinutes(3), condition, () -> goal);
   }
 }

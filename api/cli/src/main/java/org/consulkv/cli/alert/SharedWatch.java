@@ -180,7 +180,7 @@ public final class SharedWatch {
           keys.renewLock();
         }
       } catch (ClientError _) {
-        continue; // the rounds report why requests fail, and find out if the lock has expired
+        // The rounds report why requests fail, and find out if the lock has expired.
       }
     }
   }
