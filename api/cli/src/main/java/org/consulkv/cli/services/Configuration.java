@@ -190,7 +190,7 @@ final class Configuration implements AutoCloseable {
     try {
       ChildProcess watched = null;
       while (!signals.checkForStop()) {
-        if (!program.child().equals(watched)) {
+        if (watched == null || !watched.equals(program.child())) {
           watched = program.child();
           watched.ended().thenRun(news::release);
         }
