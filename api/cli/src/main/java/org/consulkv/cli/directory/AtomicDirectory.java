@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -140,7 +141,9 @@ public final class AtomicDirectory implements AutoCloseable {
   private void requireFree(String name) {
     String top = name.split("/", -1)[0];
     String problem = RelativeNames.problem(name).map("it "::concat).orElse("");
-    if (problem.isEmpty() && top.startsWith(RESERVED)) {
+    if (problem.isEmpty() && !isPath(name)) {
+      problem = "the locale cannot encode it. Use one with UTF-8";
+    } else if (problem.isEmpty() && top.startsWith(RESERVED)) {
       problem = "names that start with two dots are reserved";
     } else if (problem.isEmpty()
         && Files.isDirectory(root.resolve(top), LinkOption.NOFOLLOW_LINKS)) {
@@ -149,6 +152,15 @@ public final class AtomicDirectory implements AutoCloseable {
     if (!problem.isEmpty()) {
       throw new CommandError(
           "Error! Cannot write " + Quoting.printable(name) + " in " + root + ": " + problem);
+    }
+  }
+
+  private boolean isPath(String name) {
+    try {
+      Path _ = root.resolve(name);
+      return true;
+    } catch (InvalidPathException _) {
+      return false;
     }
   }
 
@@ -161,6 +173,7 @@ public final class AtomicDirectory implements AutoCloseable {
         Files.createSymbolicLink(root.resolve(name), Path.of(DATA, name));
       }
     }
+    DurableFiles.syncDirectory(root); // after a power failure, the link must not lead nowhere
     replaceByLink(DATA, Path.of(nameOf(generation.path())));
     for (String name : names) {
       if (!isOwnLink(root.resolve(name))) {
@@ -172,6 +185,7 @@ public final class AtomicDirectory implements AutoCloseable {
         Files.delete(entry);
       }
     }
+    DurableFiles.syncDirectory(root);
   }
 
   private void replaceByLink(String name, Path target) throws IOException {

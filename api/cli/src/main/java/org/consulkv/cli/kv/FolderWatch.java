@@ -52,6 +52,7 @@ public final class FolderWatch {
   private final Exclusions exclusions;
   private final Consumer<String> notices;
   private @Nullable Revision last;
+  private Map<String, Long> modifyIndexes = Map.of();
   private String cursor = "";
   private String problem = "";
 
@@ -137,8 +138,16 @@ public final class FolderWatch {
       throw new CommandError(
           "There are no keys under \"" + prefix + "\", or the token may not read them");
     }
-    last = new Revision(version(files), index);
-    return new Keys(last, files, keys.modifyIndexes().getOrDefault(URGENT, -1L) >= index);
+    // The index of a folder also rises when the servers remove tombstones of any keys. That is no
+    // write: as one, it would give a rollout that has stopped a new canary.
+    String version = version(files);
+    if (last == null
+        || !last.version().equals(version)
+        || !modifyIndexes.equals(keys.modifyIndexes())) {
+      last = new Revision(version, index);
+      modifyIndexes = keys.modifyIndexes();
+    }
+    return new Keys(last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index());
   }
 
   private static String version(SortedMap<String, byte[]> files) {

@@ -20,6 +20,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.directory.DirectoryReader;
 import org.consulkv.cli.directory.DirectoryUpdate;
 import org.consulkv.cli.directory.Exclusions;
@@ -36,6 +37,12 @@ public final class KvSync extends ClientCommand {
   private final Flag message = KvWrite.messageFlag(flags);
   private final GuardFlags guard = new GuardFlags(flags);
   private final Flag toFiles = flags.toggle("to-files", "Copies the keys to the directory");
+  private final Flag watch =
+      flags.toggle("watch", "With -to-files, keeps the directory current until it is interrupted");
+  private final Flag mode =
+      flags
+          .string("mode", "MODE", "With -watch, the octal permissions of the files")
+          .byDefault(AtomicDirectory.PRIVATE);
   private final Flag diff = flags.toggle("diff", "Prints the lines that differ, secrets included");
   private final Flag hidden =
       flags.toggle("hidden", "Includes names that start with a dot, except .git");
@@ -62,12 +69,17 @@ public final class KvSync extends ClientCommand {
         PREFIX is a folder; / stands for all keys. With -expand, the value of "host" in
         db.yaml becomes the key PREFIX/db/host. With -to-files, each file is replaced
         atomically, but not all of them at once.
+
+        With -to-files -watch, all files change at one instant: they are links through
+        DIRECTORY/..data, as in a Kubernetes volume. The file of a deleted key is
+        removed. The last files stay if no key can be read, or only some.
         """
             + GuardFlags.HELP,
         "consul kv sync -prune -expand -message=\"$COMMIT\" config app/",
         "consul kv sync -guard=web config config/web/",
         "consul kv sync -prune -dry-run -diff config app/",
-        "consul kv sync -to-files backup app/");
+        "consul kv sync -to-files backup app/",
+        "consul kv sync -to-files -watch -mode=0640 /run/web config/web/");
   }
 
   @Override
@@ -82,6 +94,7 @@ public final class KvSync extends ClientCommand {
       return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
     }
     guard.validate("to-files");
+    requireOptionsOfWatch();
     String prefix = FolderWatch.folder(KeyArgument.of(arguments.subList(1, 2)));
     var exclusions = new Exclusions(hidden.isOn(), exclude.all());
     if (toFiles.isOn() && prune.isOn() && !client.hasToken() && controlsAccess(client)) {
@@ -91,6 +104,10 @@ public final class KvSync extends ClientCommand {
     }
     try {
       Path directory = Path.of(arguments.getFirst());
+      if (watch.isOn()) {
+        return new WatchedFiles(client, prefix, exclusions, terminal)
+            .keep(directory, AtomicDirectory.parseMode("mode", mode.text()));
+      }
       return toFiles.isOn()
           ? copyToFiles(read(client, prefix, terminal), directory, exclusions, terminal)
           : copyToKeys(directory, exclusions, client, prefix, terminal);
@@ -101,6 +118,17 @@ public final class KvSync extends ClientCommand {
             "The order is DIRECTORY PREFIX. To copy keys to the directory, add -to-files.");
       }
       return ExitCode.FAILED;
+    }
+  }
+
+  private void requireOptionsOfWatch() {
+    if ((watch.isOn() && !toFiles.isOn()) || (mode.isSet() && !watch.isOn())) {
+      throw new CommandError("Error! -watch needs -to-files, and -mode needs both");
+    }
+    if (watch.isOn() && (dryRun.isOn() || diff.isOn() || prune.isOn())) {
+      throw new CommandError(
+          "Error! -watch cannot be combined with -dry-run, -diff or -prune. It always removes the"
+              + " files of deleted keys, and no others");
     }
   }
 

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// The [Waves] are fixed at the first list that has the instance itself. Its turn comes when all
 /// instances of earlier waves have run the change for the bake time without failing. A warning is
 /// no failure, because such an instance is still in discovery.
+///
+/// An instance that had failed before the change looks like any other while it restarts, and may so
+/// get into an earlier wave. It must gate nothing. So the waves are fixed again when it publishes
+/// that it has tried the change outside of the waves, or ends its start failing without the change.
 ///
 /// Threading: confined to one thread.
 public final class Turn {
@@ -42,8 +47,8 @@ public final class Turn {
   private final Revision change;
   private final Duration bake;
 
-  /// The names of the instances of earlier waves; null until the waves are fixed.
-  private @Nullable SortedSet<String> earlier;
+  /// The instances of earlier waves by name, as they were when the waves were fixed; null before.
+  private @Nullable SortedMap<String, Instance> earlier;
 
   private int wave;
 
@@ -66,6 +71,14 @@ public final class Turn {
 
   /// @param instances all of the service, read after the change was
   public Decision observe(List<Instance> instances, long nowNanos) {
+    Map<String, Instance> byName = new HashMap<>();
+    instances.forEach(instance -> byName.put(instance.name(), instance));
+    if (earlier != null
+        && earlier.entrySet().removeIf(it -> stoodAside(byName.get(it.getKey()), it.getValue()))
+        && findStop(earlier.keySet(), byName).isEmpty()) {
+      earlier = null;
+      bakingSinceNanos = null;
+    }
     if (earlier == null) {
       fixWaves(instances);
     }
@@ -74,16 +87,14 @@ public final class Turn {
           "this instance is not in the list of its service. Either it is not registered yet, or"
               + " the token lacks service:read or node:read",
           null);
+    }
+    Optional<Publication.Stop> stop = findStop(earlier.keySet(), byName);
+    if (stop.isPresent() && wave != Waves.NONE) {
+      return new Halt(stop.get());
     } else if (earlier.isEmpty()) {
       return new Go(wave);
     }
-    Map<String, Instance> byName = new HashMap<>();
-    instances.forEach(instance -> byName.put(instance.name(), instance));
-    Optional<Publication.Stop> stop = findStop(earlier, byName);
-    if (stop.isPresent()) {
-      return new Halt(stop.get());
-    }
-    if (!earlier.stream().map(byName::get).allMatch(this::runsChange)) {
+    if (!earlier.keySet().stream().map(byName::get).allMatch(this::runsChange)) {
       bakingSinceNanos = null;
       return new Wait(waitingForWaves(), null);
     }
@@ -105,10 +116,30 @@ public final class Turn {
         Map<String, Integer> waves = Waves.assign(prefix, change, instances);
         wave = waves.getOrDefault(instance.name(), Waves.NONE);
         waves.values().removeIf(other -> other == Waves.NONE || other >= wave);
-        earlier = new TreeSet<>(waves.keySet());
+        SortedMap<String, Instance> members = new TreeMap<>();
+        instances.forEach(other -> members.put(other.name(), other));
+        members.keySet().retainAll(waves.keySet());
+        earlier = members;
         return;
       }
     }
+  }
+
+  /// Another process has started with the change, and says nothing about the end of the former one.
+  private boolean stoodAside(@Nullable Instance now, Instance before) {
+    Publication published = now == null ? null : now.publication();
+    Publication former = before.publication();
+    if (now == null
+        || published == null
+        || former == null
+        || !published.process().equals(former.process())) {
+      return false;
+    }
+    OptionalInt known =
+        before.state() == Instance.State.STARTING
+            ? Waves.knownWave(now.state(), published, change)
+            : Waves.publishedWave(published, change);
+    return known.equals(OptionalInt.of(Waves.NONE));
   }
 
   /// The stop that another instance has published counts too: it may have seen a failure that was

@@ -61,19 +61,31 @@ public final class Waves {
     return waves;
   }
 
-  private static OptionalInt knownWave(
-      Instance.State state, Publication published, Revision change) {
+  /// Returns the wave in which an instance has tried the change; empty if it has not.
+  static OptionalInt publishedWave(Publication published, Revision change) {
     Publication.Refusal refusal = published.refusal();
     if (refusal != null && refusal.revision().covers(change)) {
       return OptionalInt.of(refusal.wave());
-    } else if (published.loaded().covers(change)) {
-      return OptionalInt.of(published.wave());
     }
+    return published.loaded().covers(change)
+        ? OptionalInt.of(published.wave())
+        : OptionalInt.empty();
+  }
+
+  /// Returns empty for an instance whose wave follows from its place in the order.
+  static OptionalInt knownWave(Instance.State state, Publication published, Revision change) {
+    OptionalInt tried = publishedWave(published, change);
+    if (tried.isPresent()) {
+      return tried;
+    }
+    // One that runs a later write may be failing because of this one, which it ran before.
+    boolean wasUnavailableBefore =
+        (state == Instance.State.FAILING || state == Instance.State.MAINTENANCE)
+            && published.loaded().index() <= change.index();
     boolean standsAside =
         published.loaded().version().equals(change.version())
             || !published.takesTurns()
-            || state == Instance.State.FAILING
-            || state == Instance.State.MAINTENANCE;
+            || wasUnavailableBefore;
     return standsAside ? OptionalInt.of(NONE) : OptionalInt.empty();
   }
 }

@@ -75,6 +75,16 @@ class KvSyncTest {
   }
 
   @Test
+  void refusesOptionsThatMakeNoSenseWithWatch() {
+    assertThat(sync("-watch")).isOne();
+    assertThat(sync("-to-files", "-mode=0644")).isOne();
+    for (String option : List.of("-dry-run", "-diff", "-prune", "-expand", "-mode=rw")) {
+      assertThat(sync("-to-files", "-watch", option)).as(option).isOne();
+    }
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
   void appliesNoPlanThatWasMadeFromKeysOlderThanTheIndex() throws IOException {
     files("a=2");
     keys("a=1");

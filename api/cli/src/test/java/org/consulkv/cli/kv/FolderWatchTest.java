@@ -1,0 +1,86 @@
+package org.consulkv.cli.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.directory.Exclusions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class FolderWatchTest {
+  private static final String FIRST = "GET /v1/kv/app/?recurse=";
+
+  private final FakeAgent agent = new FakeAgent();
+  private final List<String> notices = new ArrayList<>();
+  private final FolderWatch watch =
+      new FolderWatch(
+          new Client(ClientConfig.of(agent.address())),
+          "app/",
+          new Exclusions(false, List.of("*.md")),
+          notices::add);
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  @Test
+  void aHigherIndexWithoutAWriteIsNoRevision() throws InterruptedException {
+    answer(FIRST, 5, key("a", 5));
+    answer(after(5), 9, key("a", 5));
+    answer(after(9), 10, key("a", 10));
+
+    assertThat(watch.next().revision().index()).isEqualTo(5);
+    assertThat(watch.next().revision().index()).isEqualTo(10);
+  }
+
+  @Test
+  void isUrgentOnlyIfTheLastWriteHasChangedThatKey() throws InterruptedException {
+    answer(FIRST, 5, key(".now", 5), key("a", 4), key(".hidden", 1), key("x.md", 1));
+    answer(after(5), 6, key(".now", 5), key("a", 6));
+
+    FolderWatch.Keys first = watch.next();
+
+    assertThat(first.files()).containsOnlyKeys("a");
+    assertThat(first.isUrgent()).isTrue();
+    assertThat(watch.next().isUrgent()).isFalse();
+  }
+
+  @Test
+  void waitsWhileTheFolderIsEmptyAndSaysSoOnce() throws InterruptedException {
+    agent.on(FIRST, 404, "", "X-Consul-Index: 1").on(after(1), 404, "", "X-Consul-Index: 2");
+    answer(after(2), 3, key("a", 3));
+
+    assertThat(watch.next().files()).containsOnlyKeys("a");
+    assertThat(notices).hasSize(2).first().asString().contains("no keys");
+  }
+
+  @Test
+  void refusesAPartOfTheFolder() {
+    agent.on(
+        FIRST,
+        200,
+        "[" + key("a", 3) + "]",
+        "X-Consul-Index: 3",
+        "X-Consul-Results-Filtered-By-ACLs: true");
+
+    assertThatThrownBy(watch::read).hasMessageContaining("may not read all keys");
+  }
+
+  private static String after(long index) {
+    return "GET /v1/kv/app/?index=" + index + "&recurse=&wait=30s";
+  }
+
+  private void answer(String request, long index, String... keys) {
+    agent.on(request, 200, "[" + String.join(",", keys) + "]", "X-Consul-Index: " + index);
+  }
+
+  private static String key(String name, long index) {
+    return "{\"Key\":\"app/" + name + "\",\"Value\":\"MQ==\",\"ModifyIndex\":" + index + "}";
+  }
+}
