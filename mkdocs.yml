@@ -47,6 +47,7 @@ nav:
       - Watches: guides/watches.md
       - Locks and leader election: guides/locks.md
       - Sync keys from files: guides/kv-sync.md
+      - Change configuration safely: guides/safe-changes.md
   - Discover services:
       - Service discovery: guides/service-discovery.md
       - Health checks: guides/health-checks.md
@@ -89,6 +90,7 @@ nav:
           - HTTP errors: reference/errors.md
           - Key-value API: reference/kv.md
           - Stream API: reference/streams.md
+          - Configuration rollouts: reference/rollouts.md
           - Discovery guarantees: reference/discovery.md
           - Health check reference: reference/health-checks.md
           - Agentless registration: reference/agentless.md

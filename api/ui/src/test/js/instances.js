@@ -46,6 +46,27 @@ export function instanceTests() {
     await see(page, `No such instance on ${NODE}`);
   });
 
+  browserTest("shows versions of the configuration, a refusal and a stopped rollout", async (page, test) => {
+    const publish = (number, Notes) =>
+      register(test, printer(number), { CheckID: `service:printer-${number}:config`, Name: "Configuration", Notes });
+    const running = { Prefix: "config/printer/", Version: "0a1b2c", Index: 5 };
+    await publish(1, JSON.stringify({ ...running, Refused: { Version: "ffeedd", Reason: "<b>no such tray</b>" } }));
+    await publish(2, JSON.stringify({ ...running, Stopped: { Reason: "printer-1 has refused it" } }));
+    await publish(3, "null");
+    await visit(page, "services/printer");
+    const refusal = page.getByRole("region", { name: "Refused configuration" });
+    await see(refusal, "printer-1 refused version ffeedd of config/printer/");
+    await see(page.getByRole("region", { name: "Stopped rollout" }), "has stopped before printer-2");
+    await see(row(page, "printer-2"), "0a1b2c");
+    await see(row(page, "printer-2"), "No checks");
+    await see(row(page, "printer-3"), "1 passing check");
+
+    await follow(refusal, "printer-1");
+    await see(page, "version 0a1b2c of config/printer/");
+    await see(refusal, "<b>no such tray</b>");
+    assert.doesNotMatch(await page.locator("main").innerText(), /"Version"/);
+  });
+
   browserTest("counts the checks of a sidecar for its instance", async (page, test) => {
     const Proxy = { DestinationServiceName: "printer", DestinationServiceID: "printer-2" };
     const sidecar = { ID: "envoy-2", Service: "printer-proxy", Kind: "connect-proxy", Port: 21_000, Proxy };

@@ -1,5 +1,6 @@
 package org.consulkv.cli.catalog;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Choices;
@@ -17,9 +18,14 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.rollout.Instance;
+import org.consulkv.cli.rollout.RolloutText;
 
 /// `consul catalog service`.
 public final class CatalogService extends ClientCommand {
+  /// Before the tags, which may be empty or long.
+  private static final int VERSION_COLUMN = 4;
+
   private final Flag passing = flags.toggle("passing", "Lists only the healthy instances");
   private final Flag tags = flags.list("tag", "TAG", "Lists only instances with this tag");
   private final OutputFormat format = outputFormat();
@@ -36,6 +42,9 @@ public final class CatalogService extends ClientCommand {
         """
         The status is the worst of the checks of the instance and of its node. "consul
         health SERVICE" shows why one fails. An empty result is not an error.
+
+        For instances of "consul services run -config", it also shows the version of the
+        configuration that each runs, who has refused one and why, and a stopped rollout.
         """,
         "consul catalog service web",
         "consul catalog service -passing -tag=v2 web");
@@ -60,26 +69,48 @@ public final class CatalogService extends ClientCommand {
       noteSimilar(name, client, terminal);
       return ExitCode.OK;
     }
-    Columns table = new Columns().row("ID", "Node", "Address", "Status", "Tags");
-    for (JsonObject instance : instances) {
-      JsonObject service = instance.object("Service");
-      JsonObject node = instance.object("Node");
-      String host = (service.text("Address").isEmpty() ? node : service).text("Address");
-      List<String> statuses =
-          JsonObject.objectsOf(instance.list("Checks")).stream()
-              .map(it -> it.text("Status"))
-              .toList();
-      table.row(
-          service.text("ID"),
-          NodeNames.shown(node),
-          AddressFormat.hostPort(host, (int) service.number("Port")),
-          statuses.contains("critical")
-              ? "critical"
-              : statuses.contains("warning") ? "warning" : "passing",
-          String.join(",", service.list("Tags").stream().map(JsonObject::textOf).toList()));
+    List<Instance> readers = instances.stream().map(Instance::of).toList();
+    terminal.print(table(instances, readers).toString());
+    List<String> problems = RolloutText.problems(readers);
+    if (!problems.isEmpty()) {
+      terminal.print("\n" + String.join("\n", problems));
     }
-    terminal.print(table.toString());
     return ExitCode.OK;
+  }
+
+  /// @param readers the same instances, in the same order
+  private static Columns table(List<JsonObject> instances, List<Instance> readers) {
+    boolean hasVersions = readers.stream().anyMatch(it -> it.publication() != null);
+    Columns table = new Columns();
+    List<String> titles = new ArrayList<>(List.of("ID", "Node", "Address", "Status", "Tags"));
+    if (hasVersions) {
+      titles.add(VERSION_COLUMN, "Config");
+    }
+    table.row(titles.toArray(String[]::new));
+    for (int i = 0; i < instances.size(); i++) {
+      List<String> cells = new ArrayList<>(cells(instances.get(i)));
+      if (hasVersions) {
+        cells.add(VERSION_COLUMN, RolloutText.version(readers.get(i)));
+      }
+      table.row(cells.toArray(String[]::new));
+    }
+    return table;
+  }
+
+  private static List<String> cells(JsonObject instance) {
+    JsonObject service = instance.object("Service");
+    JsonObject node = instance.object("Node");
+    String host = (service.text("Address").isEmpty() ? node : service).text("Address");
+    List<String> statuses =
+        instance.objects("Checks").stream().map(it -> it.text("Status")).toList();
+    return List.of(
+        service.text("ID"),
+        NodeNames.shown(node),
+        AddressFormat.hostPort(host, (int) service.number("Port")),
+        statuses.contains("critical")
+            ? "critical"
+            : statuses.contains("warning") ? "warning" : "passing",
+        String.join(",", service.list("Tags").stream().map(JsonObject::textOf).toList()));
   }
 
   private static void noteSimilar(String name, Client client, Terminal terminal) {

@@ -10,6 +10,8 @@ import java.util.TreeSet;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.rollout.Publication;
+import org.consulkv.cli.rollout.RolloutText;
 
 /// The checks of one response at one time: the worst first, and then by node and ID.
 final class CheckListing {
@@ -84,7 +86,7 @@ final class CheckListing {
           cell(check, "ServiceName"),
           cell(check, "CheckID"),
           HealthText.ago(check.text("Since"), now),
-          cell(check, check.text("Output").isBlank() ? "Notes" : "Output"));
+          output(check));
     }
     long more =
         keys.unnamed(Severity.CRITICAL)
@@ -92,6 +94,12 @@ final class CheckListing {
             + (showsAll ? keys.unnamed(Severity.PASSING) : 0);
     String note = more == 0 ? "" : "\nFurther keys: " + more + " (consul kv health lists all)";
     return table + note + "\n\n" + summary();
+  }
+
+  private static String output(JsonObject check) {
+    return Publication.in(check)
+        .map(published -> HealthText.oneLine(RolloutText.summary(published)))
+        .orElseGet(() -> cell(check, check.text("Output").isBlank() ? "Notes" : "Output"));
   }
 
   private static String cell(JsonObject check, String field) {

@@ -6,6 +6,8 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.rollout.Instance;
+import org.consulkv.cli.rollout.Publication;
 
 /// Warns of agentless instances without a check. They have no node check either, so they pass for
 /// ever, and no list of checks shows them.
@@ -45,7 +47,8 @@ final class UncheckedInstances {
         .filter(it -> NodeNames.isVirtual(it.object("Node")))
         .filter(it ->
             it.objects("Checks").stream()
-                .allMatch(check -> check.text("CheckID").startsWith("_service_maintenance:")))
+                .allMatch(
+                    check -> Instance.isMaintenance(check) || Publication.in(check).isPresent()))
         .map(it -> describe(it.object("Service")))
         .toList();
   }

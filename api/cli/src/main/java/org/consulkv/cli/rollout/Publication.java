@@ -101,6 +101,13 @@ public record Publication(
         .put("Wave", wave);
   }
 
+  /// Returns what a check of the HTTP API publishes; empty for a health check.
+  public static Optional<Publication> in(JsonObject check) {
+    return check.text("CheckID").equals(checkId(check.text("ServiceID")))
+        ? parse(check.text("Notes"))
+        : Optional.empty();
+  }
+
   /// Returns empty for the notes of another check that happens to have the [#checkId].
   public static Optional<Publication> parse(String text) {
     try {

@@ -7,6 +7,7 @@ import { count, number } from "../core/format.js";
 import { link } from "../core/router.js";
 import { statusOf, worstFirst } from "./health.js";
 import { instanceLink } from "./links.js";
+import { isPublication, publicationIn } from "./publication.js";
 
 /** @import { Check, Failure } from "./types.js" */
 
@@ -60,7 +61,11 @@ const withLinks = (text) =>
     );
 
 /** @param {Check} check */
-export const notes = ({ Notes }) => (Notes.trim() ? html`<p class="notes">${withLinks(Notes.trim())}</p>` : nothing);
+export function notes(check) {
+  const published = publicationIn(check);
+  const text = published ? `Runs version ${published.version} of ${published.prefix || "/"}` : check.Notes.trim();
+  return text ? html`<p class="notes">${withLinks(text)}</p>` : nothing;
+}
 
 /**
  * The output as one line. If that is not all of it, it opens to the whole text.
@@ -141,5 +146,6 @@ function failureList(failures, placeOf) {
 export function checkList(checks, placeOf) {
   const failures = worstFirst(checks.filter((check) => statusOf(check) !== "passing"));
   if (failures.length > 0) return failureList(failures, placeOf);
-  return html`<span class="muted">${checks.length > 0 ? count(checks.length, "passing check") : "No checks"}</span>`;
+  const passing = checks.filter((check) => !isPublication(check)).length;
+  return html`<span class="muted">${passing > 0 ? count(passing, "passing check") : "No checks"}</span>`;
 }

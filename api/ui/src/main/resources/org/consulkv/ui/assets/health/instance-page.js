@@ -11,6 +11,8 @@ import { addressOf } from "./health.js";
 import { isAvailable, placeIn } from "./instances.js";
 import { instanceLink } from "./links.js";
 import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
+import { isPublication } from "./publication.js";
+import { rolloutNotices, runningVersion } from "./rollout.js";
 
 /** @import { DetailedCheck, InstanceRow, Service } from "./types.js" */
 
@@ -38,7 +40,7 @@ export function instancePage(view, row, all) {
   return html`
     ${heading(html`${Service.ID} ${badge(row.State)}`, { above: instanceCrumbs(Service.Service), actions })}
     ${maintenance.map((check) => maintenanceNotice(check, ownerOf(check, row)))}
-    ${isAgentless ? agentlessNotice(explanation(row)) : nothing}
+    ${isAgentless ? agentlessNotice(explanation(row)) : nothing} ${rolloutNotices([row])}
     <div class="card stack">
       ${facts({
         Node: nodeLink(Node.Node, Node.Address),
@@ -51,23 +53,24 @@ export function instancePage(view, row, all) {
           : "",
         Locality: locality(Service.Locality ?? Node.Locality),
         Kind: Service.Kind,
+        Configuration: runningVersion(row),
         Tags: Service.Tags?.length ? tags(Service.Tags, Infinity) : "",
         Metadata: metadata(Service.Meta),
       })}
       ${row.Sidecars.map((sidecar) => sidecarFacts(sidecar, row))}
     </div>
     <h2>Checks</h2>
-    ${checkCards(
-      Checks.filter((check) => !isMaintenance(check)),
-      placeIn(row),
-    )}
+    ${checkCards(Checks.filter(isHealthCheck), placeIn(row))}
   `;
 }
+
+/** @param {DetailedCheck} check */
+const isHealthCheck = (check) => !isMaintenance(check) && !isPublication(check);
 
 /** @param {InstanceRow} row of an agentless instance */
 const explanation = ({ Checks }) =>
   `This instance is registered with the cluster instead of an agent. ${
-    Checks.every(isMaintenance)
+    !Checks.some(isHealthCheck)
       ? "It has no checks, so it passes even when it is down, and stays listed until it is deregistered."
       : "The leader runs its checks, and any agent can pass on its heartbeats."
   }`;

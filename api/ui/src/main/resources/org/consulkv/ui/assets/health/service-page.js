@@ -27,6 +27,8 @@ import {
   withSidecars,
 } from "./instances.js";
 import { outageNotice, watchOutages } from "./outages.js";
+import { publicationOf } from "./publication.js";
+import { VERSION_COLUMN, rolloutNotices } from "./rollout.js";
 import { serviceCondition } from "./summary.js";
 
 /** @import { Instance, InstanceRow } from "./types.js" */
@@ -85,7 +87,7 @@ export default class ServicePage extends View {
     const above = html`<a href=${link("services")}>Services</a>`;
     return html`
       ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own), actions: [activityButton("service", this.path), dashboardLink(this.path)] })}
-      ${rows.length === 0 ? outageNotice(watchOutages(this, this.path)) : nothing}
+      ${rows.length === 0 ? outageNotice(watchOutages(this, this.path)) : rolloutNotices(rows)}
       ${tabs([
         { id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) },
         {
@@ -117,8 +119,9 @@ export default class ServicePage extends View {
     if (rows.length === 0) return empty("No instances", this.#needs);
     const shown = rows.filter((row) => matches(param("search"), searchTexts(row)));
     const idOf = (/** @type {InstanceRow} */ row) => `${row.Node.Node} ${row.Service.ID}`;
+    const columns = rows.some(publicationOf) ? COLUMNS.toSpliced(-1, 0, VERSION_COLUMN) : COLUMNS;
     return html`<div class="row">${filterField("Search instances, nodes and tags")}</div>
-      ${shown.length > 0 ? pagedTable(shown, idOf, COLUMNS) : empty("No instance matches")}`;
+      ${shown.length > 0 ? pagedTable(shown, idOf, columns) : empty("No instance matches")}`;
   }
 }
 customElements.define("service-page", ServicePage);
