@@ -71,10 +71,16 @@ class DemoTest {
     first.type("CONSUL_HTTP_ADDR=https://192.0.2.1:1 CONSUL_HTTP_SSL=1 consul demo -port-offset=7");
     var suggestions = first.awaitOutput(READY).lines().filter(it -> it.contains("  # ")).toList();
 
-    assertThat(suggestions).hasSize(7);
+    assertThat(suggestions).hasSize(8);
     var output = new StringBuilder();
     for (String command : suggestions) {
-      output.append(second.run(command));
+      String printed = second.run(command);
+      if (command.contains("-guard")) {
+        assertThat(printed).contains("No workers", FAILURE);
+        requireWithdrawalAfterOneInstance();
+      } else {
+        output.append(printed);
+      }
     }
     assertThat(output).contains("critical", "The new leader is").doesNotContain("Error");
 
@@ -134,6 +140,13 @@ class DemoTest {
 
     assertThat(output).contains("has exited:", "GCPauseIntervalMillis", FAILURE);
     requireNothingLeft();
+  }
+
+  private void requireWithdrawalAfterOneInstance() throws Exception {
+    assertThat(second.run("echo workers=$(consul kv get config/web/workers)"))
+        .contains("workers=4");
+    assertThat(second.run("until consul health web; do sleep 0.2; done")).contains(SUCCESS);
+    assertThat(second.run("consul activity -service=web")).containsOnlyOnce("No workers");
   }
 
   private void requireNothingLeft() throws IOException {

@@ -141,6 +141,7 @@ public final class Demo extends Command {
     tries
         .row(consul + " kv watch app/ &", "# watch a folder of keys")
         .row(consul + " kv put app/color green", "# change a key")
+        .row(consul + " kv put -guard=web config/web/workers 0", "# see a bad value withdrawn")
         .row(kill + " web-1", "# crash an instance of the service")
         .row(consul + " health web", "# see its health check fail")
         .row(kill + " leader", "# crash the leader, and see the failover")
@@ -155,7 +156,7 @@ public final class Demo extends Command {
           DNS            dig @%s -p %d web.service.consul SRV
           Logs and data  %s
 
-        Six things to try in a second terminal:
+        Seven things to try in a second terminal:
 
         %s
 

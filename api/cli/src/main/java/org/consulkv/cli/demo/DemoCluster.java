@@ -3,6 +3,7 @@ package org.consulkv.cli.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,10 +14,13 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.demo.Topology.Node;
 import org.consulkv.cli.demo.Topology.Role;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.rollout.Instance;
+import org.consulkv.cli.rollout.InstanceList;
 import org.consulkv.cli.services.ServiceRegistration;
 
 /// Brings up the cluster of the demo, causes faults in it, and describes their effect.
@@ -48,11 +52,19 @@ final class DemoCluster {
       supervisor.await(node.name(), all, () -> isReady(node, true));
     }
     supervisor.await("the first keys", all, this::writeKeys);
+    supervisor.await("the settings of web", all, this::haveLoadedSettings);
+  }
+
+  private boolean haveLoadedSettings() {
+    return InstanceList.read(agent, "web", 0, Duration.ZERO).instances().stream()
+        .map(Instance::publication)
+        .allMatch(published -> published != null && !published.loaded().version().isEmpty());
   }
 
   private boolean writeKeys() {
     put(agent.put("/v1/kv/app/color"), "blue");
     put(agent.put("/v1/kv/app/max-connections"), "100");
+    put(agent.put("/v1/kv/" + DemoSettings.PREFIX + DemoSettings.WORKERS), "4");
     for (Node web : supervisor.nodes(Role.WEB)) {
       String check = ServiceRegistration.checkId(web.name());
       Request backend = agent.put("/v1/kv/backends/" + web.name()).param("check", check);
@@ -68,7 +80,12 @@ final class DemoCluster {
   /// @param inCluster whether it must also have its place in the cluster, besides answering
   private boolean isReady(Node node, boolean inCluster) {
     Client own = clientOf(node.port());
-    own.get(node.role() == Role.WEB ? "/" : "/v1/agent/self").sendOk().close();
+    try (Response answer = own.get(node.role() == Role.WEB ? "/" : "/v1/agent/self").send()) {
+      if (node.role() == Role.WEB && answer.status() == DemoServe.NO_WORKERS) {
+        return true; // it will not pass before somebody corrects the value
+      }
+      answer.expect(200);
+    }
     if (!inCluster) {
       return true;
     }

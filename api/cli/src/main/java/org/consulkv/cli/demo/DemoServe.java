@@ -23,8 +23,12 @@ import org.consulkv.cli.services.ServiceRegistration;
 /// `consul demo serve`. One process serves and holds the presence, so that the demo needs no
 /// further program.
 ///
-/// Threading: the command's thread waits for an interrupt; others serve and send the heartbeats.
+/// Threading: the command's thread waits for an interrupt; others serve, send the heartbeats and
+/// follow the settings.
 public final class DemoServe extends ClientCommand {
+  /// The status of an instance that has loaded a bad value.
+  static final int NO_WORKERS = 503;
+
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration HEARTBEAT = TTL.dividedBy(3);
   private static final Duration DRAIN = Duration.ofMillis(500);
@@ -44,6 +48,7 @@ public final class DemoServe extends ClientCommand {
         """
         Answers HTTP requests on 127.0.0.1 with its ID, and registers as an instance of
         web until you interrupt it. For your own programs, use "consul services run".
+        It fails unless the key config/web/workers is a positive number, or missing.
         """,
         "consul demo serve -id=web-5 -port=8545");
   }
@@ -54,18 +59,29 @@ public final class DemoServe extends ClientCommand {
       return terminal.fail("-port must be from 1 to 65535");
     }
     var registration = new ServiceRegistration(client, definition(), TTL, Placement.DEFAULT);
+    var settings = new DemoSettings(client, registration, terminal);
     try (var interrupt = InterruptHandler.watch(Traffic.TIMEOUT.plus(DRAIN));
         var presence =
             new Presence(
                 registration::heartbeat, () -> registration.pass(client), HEARTBEAT, terminal)) {
       String greeting = "Hello from " + id.text();
       HttpServer server = Demo.listen((int) port.number());
-      server.createContext("/", exchange -> Demo.respond(exchange, 200, greeting));
+      server.createContext(
+          "/",
+          exchange -> {
+            if (settings.hasWorkers()) {
+              Demo.respond(exchange, 200, greeting);
+            } else {
+              Demo.respond(exchange, NO_WORKERS, "No workers");
+            }
+          });
       server.start();
       terminal.print(id.text() + " serves " + url());
       Thread.ofPlatform().name("presence").daemon().start(presence::run);
+      Thread following = Thread.ofVirtual().name("settings").start(settings::follow);
       interrupt.exitWith(ExitCode.OK);
       interrupt.interrupted().join();
+      following.interrupt();
       presence.stop();
       registration.deregister(presence::close);
       RetryDelay.REAL.pause(DRAIN);

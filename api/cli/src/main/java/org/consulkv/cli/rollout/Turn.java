@@ -31,8 +31,11 @@ public final class Turn {
   /// What the instance does next.
   public sealed interface Decision {}
 
+  /// A decision that ends the waiting.
+  public sealed interface Verdict extends Decision {}
+
   /// It loads the change.
-  public record Go(int wave) implements Decision {}
+  public record Go(int wave) implements Verdict {}
 
   /// It looks again when the list changes, or else after some time.
   ///
@@ -40,7 +43,7 @@ public final class Turn {
   public record Wait(String reason, @Nullable Duration remaining) implements Decision {}
 
   /// It never loads this change.
-  public record Halt(Publication.Stop stop) implements Decision {}
+  public record Halt(Publication.Stop stop) implements Verdict {}
 
   private final String prefix;
   private final String process;

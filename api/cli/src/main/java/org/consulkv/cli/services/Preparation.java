@@ -3,22 +3,17 @@ package org.consulkv.cli.services;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.kv.FolderWatch;
-import org.consulkv.cli.rollout.InstanceList;
 import org.consulkv.cli.rollout.Publication;
 import org.consulkv.cli.rollout.Turn;
+import org.consulkv.cli.rollout.TurnWatch;
 import org.consulkv.cli.rollout.Waves;
 
 /// Takes one change up to the point where the program can get it: waits for the turn of the
@@ -27,11 +22,6 @@ import org.consulkv.cli.rollout.Waves;
 ///
 /// Threading: one thread at a time calls it. It must be virtual to be interrupted in a request.
 final class Preparation {
-
-  /// Bounds the time after which a lost cluster is noticed.
-  private static final Duration WAIT = Duration.ofSeconds(10);
-
-  private static final Duration RETRY = Duration.ofSeconds(1);
 
   /// The end of a preparation.
   sealed interface Outcome {}
@@ -72,56 +62,13 @@ final class Preparation {
       return now(keys, Waves.NONE, keep);
     }
     var turn = new Turn(own, keys.revision(), options.bake());
-    String said = "";
-    long index = 0;
-    Duration wait = WAIT;
-    while (true) {
-      String reason;
-      ClientError error = null;
-      try {
-        InstanceList list = InstanceList.read(client, service, index, wait);
-        index = Math.max(1, list.index());
-        switch (decide(turn, list)) {
-          case Turn.Go go -> {
-            return now(keys, go.wave(), keep);
-          }
-          case Turn.Halt halt -> {
-            return new Stopped(halt.stop());
-          }
-          case Turn.Wait waiting -> {
-            reason = waiting.reason();
-            wait =
-                Collections.min(
-                    List.of(Objects.requireNonNullElse(waiting.remaining(), WAIT), WAIT));
-          }
-        }
-      } catch (ClientError e) {
-        if (Thread.interrupted()) {
-          throw new InterruptedException();
-        }
-        turn.loseSight();
-        index = 0;
-        error = e;
-        reason = "the instances of the service cannot be read: " + e.text();
-      }
-      if (!reason.equals(said)) {
-        said = reason;
-        terminal.error("Configuration " + keys.revision().version() + " waits: " + reason);
-      }
-      if (error != null) {
-        RetryDelay.REAL.beforeRetry(RETRY, error);
-      }
-    }
-  }
-
-  /// With a part of the list, each instance could take itself for the canary.
-  private static Turn.Decision decide(Turn turn, InstanceList list) {
-    if (list.isFiltered()) {
-      turn.loseSight();
-      return new Turn.Wait(
-          "the token may not read all instances of the service. Give it node:read", null);
-    }
-    return turn.observe(list.instances(), System.nanoTime());
+    Consumer<String> reasons =
+        reason ->
+            terminal.error("Configuration " + keys.revision().version() + " waits: " + reason);
+    return switch (TurnWatch.await(turn, client, service, reasons)) {
+      case Turn.Go go -> now(keys, go.wave(), keep);
+      case Turn.Halt halt -> new Stopped(halt.stop());
+    };
   }
 
   /// Writes and validates the files without waiting for anybody.

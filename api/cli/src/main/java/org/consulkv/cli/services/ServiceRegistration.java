@@ -186,7 +186,7 @@ public final class ServiceRegistration {
   }
 
   /// Adds the check that carries a [Publication] to the definition, before the first registration.
-  synchronized void addPublication(String notes) {
+  public synchronized void addPublication(String notes) {
     carrier =
         new JsonObject()
             .put("CheckID", Publication.checkId(id))
@@ -200,7 +200,7 @@ public final class ServiceRegistration {
   }
 
   /// Replaces the [Publication], also in the definition for a later registration.
-  synchronized void publish(String notes) {
+  public synchronized void publish(String notes) {
     requireNotEnded();
     JsonObject defined = Objects.requireNonNull(carrier).put("Notes", notes);
     var check = new JsonObject().put("ID", defined.get("CheckID")).put("ServiceID", id);

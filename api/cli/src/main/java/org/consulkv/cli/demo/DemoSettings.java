@@ -1,0 +1,113 @@
+package org.consulkv.cli.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.directory.Exclusions;
+import org.consulkv.cli.kv.FolderWatch;
+import org.consulkv.cli.rollout.Publication;
+import org.consulkv.cli.rollout.Revision;
+import org.consulkv.cli.rollout.Turn;
+import org.consulkv.cli.rollout.TurnWatch;
+import org.consulkv.cli.rollout.Waves;
+import org.consulkv.cli.services.ServiceRegistration;
+
+/// The one setting of the demo's service, its number of workers. Instances take turns to load it as
+/// those of `consul services run -config` do, but without files and a second process.
+///
+/// Threading: one virtual thread follows the keys, and starts another for each change after the
+/// previous one has ended. Any thread may call [#hasWorkers].
+final class DemoSettings {
+  static final String PREFIX = "config/web/";
+  static final String WORKERS = "workers";
+
+  /// Long enough for two probes of the HTTP check.
+  static final Duration BAKE = Duration.ofSeconds(3);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final Client client;
+  private final ServiceRegistration registration;
+  private final Terminal terminal;
+  private volatile boolean hasWorkers = true;
+  private volatile Publication published =
+      new Publication(
+          PREFIX, UUID.randomUUID().toString(), true, new Revision("", 0), Waves.NONE, null, null);
+
+  /// @param registration must not have been sent yet
+  DemoSettings(Client client, ServiceRegistration registration, Terminal terminal) {
+    this.client = client;
+    this.registration = registration;
+    this.terminal = terminal;
+    registration.addPublication(published.toNotes());
+  }
+
+  /// Whether the value is a positive number. Nothing validates it, so that a bad one shows.
+  boolean hasWorkers() {
+    return hasWorkers;
+  }
+
+  /// Loads changes until the thread is interrupted. A change replaces one that still waits.
+  void follow() {
+    var watch = new FolderWatch(client, PREFIX, new Exclusions(false, List.of()), terminal::error);
+    try {
+      FolderWatch.Keys keys = watch.next();
+      while (true) {
+        FolderWatch.Keys change = keys;
+        Thread loading = Thread.ofVirtual().name("loading").start(() -> loadInTurn(change));
+        try {
+          keys = watch.next();
+        } finally {
+          loading.interrupt();
+          loading.join();
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void loadInTurn(FolderWatch.Keys keys) {
+    String running = published.loaded().version();
+    try {
+      if (running.equals(keys.revision().version())) {
+        publish(published.keeping(keys.revision()));
+      } else if (running.isEmpty() || keys.isUrgent()) {
+        load(keys, Waves.NONE);
+      } else {
+        var turn = new Turn(published, keys.revision(), BAKE);
+        switch (TurnWatch.await(turn, client, "web", why -> terminal.error("Waiting: " + why))) {
+          case Turn.Go go -> load(keys, go.wave());
+          case Turn.Halt halt -> publish(published.stopping(halt.stop()));
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // a newer change replaces this one
+    }
+  }
+
+  private void load(FolderWatch.Keys keys, int wave) throws InterruptedException {
+    publish(published.loading(keys.revision(), wave));
+    byte[] value = keys.files().get(WORKERS);
+    hasWorkers = value == null || new String(value, UTF_8).strip().matches("0*[1-9][0-9]*");
+  }
+
+  private void publish(Publication newer) throws InterruptedException {
+    while (true) {
+      try {
+        registration.publish(newer.toNotes());
+        published = newer;
+        return;
+      } catch (ClientError e) {
+        terminal.error("Failed to publish the version of the settings, will retry: " + e.text());
+        RetryDelay.REAL.beforeRetry(RETRY, e);
+      }
+    }
+  }
+}
