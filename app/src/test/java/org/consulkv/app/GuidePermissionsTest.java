@@ -155,6 +155,27 @@ class GuidePermissionsTest {
   }
 
   @Test
+  void loadsAndGuardsChangesOfConfiguration(@TempDir Path folder) throws Exception {
+    String reader = token(GuidePolicies.rules("safe-changes.md", "runs an instance"));
+    String writer = token(GuidePolicies.rules("safe-changes.md", "writes with a guard"));
+    assertThat(run(writer, "kv put", "config/web/check true")).startsWith("Success");
+    String options = "-config=config/web/:" + folder + " -validate=sh\t{}/check -reload=CONT";
+    Process command =
+        start(reader, "services run -name=web -id=reader -drain=0s " + options + " -- sleep 600");
+    try {
+      Await.until(() -> run(writer, "health", "-all web").matches("(?s)STATUS.*Runs version.*"));
+      String guard = "-guard=web -bake=1s config/web/check ";
+      assertThat(run(writer, "kv put", guard + "pwd")).contains("Success");
+      assertThat(run(writer, "kv put", guard + "false")).startsWith("1 ").contains("undone");
+      assertThat(folder.resolve("check")).hasContent("pwd");
+      assertThat(run(writer, "kv get", "config/web/check")).startsWith("pwd");
+    } finally {
+      command.destroy();
+      command.waitFor();
+    }
+  }
+
+  @Test
   void sendsTheHeartbeatsOfAKey() throws IOException, InterruptedException {
     String token = token(GuidePolicies.rules("security.md", "heartbeats for its key"));
     assertThat(run(token, "kv put", "-check-ttl=9m workers/a idle")).startsWith("Success");

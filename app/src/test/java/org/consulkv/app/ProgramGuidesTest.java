@@ -29,4 +29,14 @@ class ProgramGuidesTest {
         folder,
         Path.of(Programs.executable("nginx")));
   }
+
+  /// The number of lines with which the guard reports its progress varies, so they are left out.
+  @Test
+  void badChangesOfNginxAreWithdrawn(@TempDir Path folder) throws Exception {
+    String guide =
+        ShellExamples.page("guides", "safe-changes.md")
+            .replaceAll("(?m)^web: .*\n", "")
+            .replaceAll("(?m)^\\$ .* -guard=.*", "$0 2>&1 | grep -v '^web: '");
+    ShellExamples.verify(guide, "", folder, Path.of(Programs.executable("nginx")));
+  }
 }

@@ -38,12 +38,12 @@ record Validation(String command, Duration timeout, Map<String, String> environm
     try {
       if (!process.waitFor(timeout)) {
         return Optional.of(
-            "-validate has not ended within " + GoDuration.format(timeout) + output.suffix());
+            "-validate has not ended within " + GoDuration.format(timeout) + output.suffix(folder));
       }
       boolean _ = reader.join(LAST_OUTPUT);
       return process.exitValue() == 0
           ? Optional.empty()
-          : Optional.of("-validate exited with " + process.exitValue() + output.suffix());
+          : Optional.of("-validate exited with " + process.exitValue() + output.suffix(folder));
     } finally {
       List<ProcessHandle> descendants = process.descendants().toList();
       process.toHandle().destroyForcibly();
@@ -84,9 +84,14 @@ record Validation(String command, Duration timeout, Map<String, String> environm
       kept = Arrays.copyOfRange(all, Math.max(0, all.length - OUTPUT_BYTES), all.length);
     }
 
-    /// Returns the output as one line after a colon, or nothing.
-    synchronized String suffix() {
-      String line = new String(kept, UTF_8).replaceAll("[\\s\\p{Cc}]+", " ").strip();
+    /// Returns the output as one line after a colon, or nothing. It names files without their
+    /// folder, which is temporary and differs between instances.
+    synchronized String suffix(Path folder) {
+      String line =
+          new String(kept, UTF_8)
+              .replace(folder + "/", "")
+              .replaceAll("[\\s\\p{Cc}]+", " ")
+              .strip();
       return line.isEmpty() ? "" : ": " + line;
     }
   }
