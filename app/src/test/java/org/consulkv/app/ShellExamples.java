@@ -52,7 +52,7 @@ final class ShellExamples {
       if (line.startsWith("$ ") || line.startsWith("> ")) {
         // The output of curl does not end with a line break.
         script.append(line.startsWith("$") ? "echo\n" : "").append(line.substring(2)).append('\n');
-      } else {
+      } else if (!line.isEmpty()) {
         expected.add(Pattern.quote(line).replace("…", "\\E.*\\Q"));
       }
     }

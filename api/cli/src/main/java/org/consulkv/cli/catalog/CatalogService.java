@@ -44,7 +44,7 @@ public final class CatalogService extends ClientCommand {
         health SERVICE" shows why one fails. An empty result is not an error.
 
         For instances of "consul services run -config", it also shows the version of the
-        configuration that each runs, who has refused one and why, and a stopped rollout.
+        configuration that each runs, refusals with their reasons, and stopped rollouts.
         """,
         "consul catalog service web",
         "consul catalog service -passing -tag=v2 web");
