@@ -23,8 +23,9 @@ class ConfigurationFilesTest {
       says() { [ "$(curl -s localhost:8080)" = $1 ]; }
       published() { admin health/checks/web | jq -e ".[] | select(.Name == \\"Configuration\\").Notes | fromjson | $1" >/dev/null; }
       passes() { [ "$(admin 'health/service/web?passing' | jq length)" = 1 ]; }
+      ip address add 10.1.0.1 dev lo
       NGINX="$WEB_SERVER -p $PWD -e nginx.log"
-      RUN="$RUN -config=config/web/:files -drain=0s -http=http://127.0.0.1:8080 -interval=1s"
+      RUN="$RUN -config=config/web/:files -drain=0s -http=http://10.1.0.1:8080 -interval=1s"
       """;
 
   @TempDir private Path folder = Path.of("");
