@@ -18,7 +18,8 @@ class ConfigurationFilesTest {
   /// - `published FILTER` tests the publication of the instance with jq.
   private static final String FUNCTIONS =
       """
-      cluster 'node_prefix "" { policy = "read" } key_prefix "config/web/" { policy = "read" }'
+      cluster 'node "_agentless" { policy = "write" }
+        node_prefix "" { policy = "read" } key_prefix "config/web/" { policy = "read" }'
       put() { sed "s|return 200 up;|$1|" nginx.conf | admin kv/config/web/nginx.conf -X PUT --data-binary @- -o /dev/null; }
       says() { [ "$(curl -s localhost:8080)" = $1 ]; }
       published() { admin health/checks/web | jq -e ".[] | select(.Name == \\"Configuration\\").Notes | fromjson | $1" >/dev/null; }
