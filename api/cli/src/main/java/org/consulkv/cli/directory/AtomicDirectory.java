@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
@@ -189,10 +188,7 @@ public final class AtomicDirectory implements AutoCloseable {
   }
 
   private void replaceByLink(String name, Path target) throws IOException {
-    Path temporary = root.resolve("..link");
-    Files.deleteIfExists(temporary);
-    Files.createSymbolicLink(temporary, target);
-    Files.move(temporary, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.link(root.resolve(name), target, root.resolve("..link"));
   }
 
   private static boolean isOwnLink(Path entry) throws IOException {

@@ -97,6 +97,16 @@ public final class DurableFiles {
     syncDirectory(directory(file));
   }
 
+  /// Makes a path a symbolic link at one instant, whether it is missing, a file or a link.
+  ///
+  /// @param temporary a path in the same directory, which is overwritten
+  public static void link(Path link, Path target, Path temporary) throws IOException {
+    Files.deleteIfExists(temporary);
+    Files.createSymbolicLink(temporary, target);
+    Path _ = Files.move(temporary, link, StandardCopyOption.ATOMIC_MOVE);
+    syncDirectory(directory(link));
+  }
+
   /// Renames a directory whose content is synced.
   ///
   /// @param target must not exist, and be in the same file system
