@@ -17,7 +17,9 @@ public record InstanceList(List<Instance> instances, long index, boolean isFilte
   /// The time that a request may take beyond its wait. After it, the cluster counts as lost.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Reads the list when its index is above `after`, or when the wait has ended.
+  /// Reads the list when its index is above `after`, or when the wait has ended. It asks for the
+  /// leader's list: with `discovery_max_stale`, an agent would repeat the last one during an
+  /// outage, and that time would count as baked.
   ///
   /// @param after 0 to read it at once
   /// @throws ClientError if the request fails
@@ -25,7 +27,8 @@ public record InstanceList(List<Instance> instances, long index, boolean isFilte
     Request request =
         client
             .withTimeout(wait.plus(TIMEOUT))
-            .get("/v1/health/service/" + PercentEncoding.segment(service));
+            .get("/v1/health/service/" + PercentEncoding.segment(service))
+            .param("leader", "");
     request.paramIf(after > 0, "index", Long.toString(after));
     request.paramIf(after > 0, "wait", Math.max(1, wait.toMillis()) + "ms");
     try (Response response = request.sendOk()) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// A guard whose requests fail. `KvGuardTest` of `app` has the cases with a real agent.
 class GuardTest {
   private static final String INDEX = "X-Consul-Index: 7";
-  private static final String HEALTH = "GET /v1/health/service/web";
+  private static final String HEALTH = "GET /v1/health/service/web?leader=";
   private static final String READ = "GET /v1/kv/a?details=";
   private static final String WRITE = "PUT /v1/kv/a?cas=0";
   private static final String WRITTEN = "[{\"Key\":\"a\",\"Value\":\"MQ==\",\"ModifyIndex\":9}]";
@@ -35,7 +35,8 @@ class GuardTest {
   void neitherBakesNorGivesUpTheUndoDuringAnOutage() {
     agent.on(READ, 404, "", INDEX).on(READ, 200, WRITTEN, INDEX).on(WRITE, 200, "true");
     agent.on(HEALTH, 500, "No cluster leader").on(HEALTH, 200, instance("passing"), INDEX);
-    agent.on(HEALTH + "?index=7&wait=1000ms", 200, instance("critical"), INDEX);
+    agent.on(
+        HEALTH.replace("leader=", "index=7&leader=&wait=1000ms"), 200, instance("critical"), INDEX);
     agent.on("*", 404, "").on("*", 500, "No cluster leader").on("*", 200, "true");
     assertThat(put()).isOne();
     assertThat(shell.err())
