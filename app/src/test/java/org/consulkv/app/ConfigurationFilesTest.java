@@ -2,6 +2,7 @@ package org.consulkv.app;
 
 import java.nio.file.Path;
 import org.consulkv.testkit.tier.ProgramTier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,21 @@ class ConfigurationFilesTest {
         admin health/checks/web | grep -q repair
         [ $(admin catalog/service/web | jq '.[].CreateIndex') = $created ]
         kill $run; status $run 0; await unlisted; none nginx
+        """);
+  }
+
+  @Test
+  void aCrashAfterAWithdrawalDoesNotBringTheWithdrawnFilesBack() throws Exception {
+    run(
+        "local",
+        """
+        put 'return 200 good;'
+        $RUN -reload=HUP -- $NGINX -c files/nginx.conf 2>run.log &
+        await passes
+        put 'return 200 bad;'; await says bad
+        put 'return 200 good;'; await says good
+        kill $(cat nginx.pid); await grep -q 'started once more' run.log
+        await says good; await passes; published '.Refused == null'
         """);
   }
 

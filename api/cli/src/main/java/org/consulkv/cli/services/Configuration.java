@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 ///    nothing is loaded unless it succeeds: others must never take its failure for an older one.
 /// 4. The files are switched, and the program is signalled or restarted.
 /// 5. The change is on probation until the program has run for the bake time. If it exits or never
-///    listens, it gets the former files back, and the instance publishes a refusal.
+///    listens, it gets the former files back, and the instance publishes a refusal. A change that
+///    withdraws one on probation has no former files: the program only starts once more.
 ///
 /// Threading: confined to the command's thread, which must notice the end of the program at once.
 /// So the waiting is left to two virtual threads, one for the keys and one for the preparation.
@@ -323,7 +324,12 @@ final class Configuration implements AutoCloseable {
     try {
       directory.activate(ready.files());
       running = ready.files();
-      fallback = wasReady || fallback == null ? former : fallback;
+      if (fallback != null && fallback.revision().version().equals(revision.version())) {
+        // The change on probation is withdrawn. It may still kill the program, but must not return.
+        fallback = current();
+      } else if (wasReady || fallback == null) {
+        fallback = former;
+      }
       readyNanos = null;
       say(revision, signal == null ? "is loaded by a restart" : "is loaded by a signal");
     } catch (IOException e) {
@@ -376,8 +382,12 @@ final class Configuration implements AutoCloseable {
       throws IOException, InterruptedException {
     Revision refused = publication.loaded();
     int wave = publication.wave();
-    publication = publication.loading(former.revision(), Waves.NONE);
-    refuse(refused, wave, reason);
+    if (runs(former.revision())) {
+      say(refused, "is started once more: " + reason);
+    } else {
+      publication = publication.loading(former.revision(), Waves.NONE);
+      refuse(refused, wave, reason);
+    }
     try {
       restart.drain();
       publish(publication);
