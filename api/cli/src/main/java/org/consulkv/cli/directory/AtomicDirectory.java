@@ -173,7 +173,10 @@ public final class AtomicDirectory implements AutoCloseable {
       }
     }
     DurableFiles.syncDirectory(root); // after a power failure, the link must not lead nowhere
-    replaceByLink(DATA, Path.of(nameOf(generation.path())));
+    // Going back after a failed switch must work on a full disk, so it creates nothing.
+    if (!current().equals(Optional.of(generation))) {
+      replaceByLink(DATA, Path.of(nameOf(generation.path())));
+    }
     for (String name : names) {
       if (!isOwnLink(root.resolve(name))) {
         replaceByLink(name, Path.of(DATA, name));

@@ -65,6 +65,20 @@ class AtomicDirectoryTest {
   }
 
   @Test
+  void goesBackFromAFailedSwitchWithoutCreatingALink() throws IOException {
+    write(directory, "1", "a");
+    AtomicDirectory.Generation former = directory.current().orElseThrow();
+    AtomicDirectory.Generation newer = directory.stage("2", Map.of("b", new byte[0]), Set.of());
+    Files.createDirectories(root.resolve("..link/in-the-way"));
+    assertThatThrownBy(() -> directory.activate(newer)).isInstanceOf(IOException.class);
+
+    directory.activate(former);
+
+    assertThat(root.resolve("a")).hasContent("1");
+    assertThat(root.toFile().list()).doesNotContain("b");
+  }
+
+  @Test
   void removesItsOwnFilesOnly() throws IOException {
     write(directory, "1", "a", "d/b");
     Files.writeString(root.resolve("foreign"), "x");
