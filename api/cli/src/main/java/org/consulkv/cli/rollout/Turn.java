@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Quoting;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when one instance may load one change. It has no clock and does no I/O: the caller shows
@@ -97,9 +98,16 @@ public final class Turn {
     } else if (earlier.isEmpty()) {
       return new Go(wave);
     }
-    if (!earlier.keySet().stream().map(byName::get).allMatch(this::runsChange)) {
+    Optional<String> late =
+        earlier.keySet().stream().filter(name -> !runsChange(byName.get(name))).findFirst();
+    if (late.isPresent()) {
       bakingSinceNanos = null;
-      return new Wait(waitingForWaves(), null);
+      return new Wait(
+          waitingForWaves()
+              + ", and "
+              + Quoting.printable(late.get())
+              + " does not pass with the change yet",
+          null);
     }
     bakingSinceNanos = Objects.requireNonNullElse(bakingSinceNanos, nowNanos);
     Duration remaining = bake.minusNanos(nowNanos - bakingSinceNanos);

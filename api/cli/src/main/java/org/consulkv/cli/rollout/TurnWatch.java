@@ -16,6 +16,12 @@ public final class TurnWatch {
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /// Each instance that loads a change wakes all that wait, and each of those reads the whole list.
+  /// A pause that grows with the list bounds the load on the leader.
+  private static final Duration PAUSE_PER_INSTANCE = Duration.ofMillis(2);
+
+  private static final int MAX_PAUSES = 1000;
+
   private TurnWatch() {}
 
   /// Blocks until the turn has come or never will, and waits out all errors. Only a virtual thread
@@ -31,9 +37,11 @@ public final class TurnWatch {
     while (true) {
       String reason;
       ClientError error = null;
+      Duration pause = Duration.ZERO;
       try {
         InstanceList list = InstanceList.read(client, service, index, wait);
         index = Math.max(1, list.index());
+        pause = PAUSE_PER_INSTANCE.multipliedBy(Math.min(list.instances().size(), MAX_PAUSES));
         switch (decide(turn, list)) {
           case Turn.Verdict verdict -> {
             return verdict;
@@ -60,6 +68,8 @@ public final class TurnWatch {
       }
       if (error != null) {
         RetryDelay.REAL.beforeRetry(RETRY, error);
+      } else {
+        RetryDelay.REAL.pause(pause);
       }
     }
   }

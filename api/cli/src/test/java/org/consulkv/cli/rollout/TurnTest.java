@@ -59,6 +59,11 @@ class TurnTest {
   }
 
   @Test
+  void namesTheInstanceForWhichItWaits() {
+    assertThat(second.observe(list(State.PASSING, old(1)), 0).toString()).contains("web1 on node");
+  }
+
+  @Test
   void waitsWhileItCannotSeeItself() {
     assertThat(second.observe(List.of(), 0).toString()).contains("Wait", "node:read");
   }
