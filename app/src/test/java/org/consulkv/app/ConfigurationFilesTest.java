@@ -82,6 +82,12 @@ class ConfigurationFilesTest {
         await published '.Refused.Reason | test("did not listen within 4s")'
         await says two; await passes
 
+        guarded() { consul kv put -token=root -guard=web -bake=3s "$@" 2>guard.log; }
+        guarded config/wbe/nginx.conf x || :; grep -q 'which this write does not change' guard.log
+        put 'return 200 two;'
+        guarded config/web/nginx.conf "$(sed 's/200 up/500 bad/' nginx.conf)" & status $! 1
+        says two; passes
+
         put 'return 500 bad;'; await says bad
         fails() { admin health/state/critical | jq -e 'map(.Name) == ["HTTP"]' >/dev/null; }
         await fails

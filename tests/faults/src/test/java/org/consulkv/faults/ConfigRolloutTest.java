@@ -137,8 +137,9 @@ class ConfigRolloutTest {
       int port = FreePort.next();
       String options =
           ("services run -name=web -id=web%1$d -address=%2$s -port=%3$d -http=http://%2$s:%3$d/"
-              + " -interval=1s -timeout=10s -config=config/web/:files%1$d -bake=4s -drain=0s"
-              + " -grace=10s").formatted(i, address, port);
+                  + " -interval=1s -timeout=10s -config=config/web/:files%1$d -bake=4s -drain=0s"
+                  + " -grace=10s")
+              .formatted(i, address, port);
       List<String> words = words(options);
       words.add("-validate=sh validate validated" + i + " {}");
       if (signals) {

@@ -68,6 +68,7 @@ final class Guard {
       terminal.log("The key already has this value, so there is no change to guard.");
       return before.index();
     }
+    services.warnAboutReaders(keys);
     try (var manual = new ManualUndo(write, before, client, flags);
         var interrupt = InterruptHandler.watch(Duration.ZERO)) {
       terminal.log("Ctrl-C does not undo the change. " + manual.instruction());
@@ -137,7 +138,9 @@ final class Guard {
     try {
       Optional<Bake.Verdict> end = services.watch(keys, index);
       if (end.orElse(null) instanceof Bake.Failed failed) {
-        throw undo(failed.reason(), before, index, manual);
+        CommandError outcome = undo(failed.reason(), before, index, manual);
+        services.awaitRecovery().ifPresent(line -> terminal.error("Warning! " + line));
+        throw outcome;
       }
       Optional<String> replaced =
           findReplaced(persistently(() -> Optional.of(write.read(client))), index);
@@ -176,7 +179,8 @@ final class Guard {
     String message =
         "Guard undid the change at index " + index + ": " + Quoting.head(reason, MAX_REASON_BYTES);
     try {
-      return new CommandError(persistently(() -> tryUndo(before, index, message)));
+      afterInterrupt = persistently(() -> tryUndo(before, index, message));
+      return new CommandError(afterInterrupt);
     } catch (ClientError | InterruptedException e) {
       return manual.needed("Error! The change could not be undone", e);
     }

@@ -2,10 +2,13 @@ package org.consulkv.cli.kv;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -16,6 +19,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.rollout.Bake;
 import org.consulkv.cli.rollout.Instance;
 import org.consulkv.cli.rollout.InstanceList;
+import org.consulkv.cli.rollout.Publication;
 
 /// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
 ///
@@ -35,6 +39,9 @@ final class GuardedServices {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+  /// How long the guard waits for readers to recover after an undo.
+  private static final Duration RECOVERY = Duration.ofSeconds(20);
 
   private final Client client;
   private final Duration time;
@@ -69,6 +76,69 @@ final class GuardedServices {
 
   private static String hiddenInstances(String service) {
     return "the token may not read all instances of service " + Quoting.go(service);
+  }
+
+  /// Warns of what makes the guard protect less than its user probably expects.
+  void warnAboutReaders(Collection<String> keys) {
+    before.forEach((name, instances) -> {
+      List<Publication> all =
+          instances.stream().map(Instance::publication).filter(Objects::nonNull).toList();
+      List<Publication> readers =
+          all.stream()
+              .filter(it -> keys.stream().anyMatch(key -> key.startsWith(it.prefix())))
+              .toList();
+      if (readers.isEmpty() && !all.isEmpty()) {
+        terminal.error(
+            "Warning! The instances of "
+                + name
+                + " keep "
+                + Quoting.go(all.getFirst().prefix())
+                + " as files, which this write does not change");
+      } else if (readers.stream().anyMatch(it -> it.stop() != null && it.stop().isFailure())) {
+        terminal.error(
+            "Warning! The last change has failed in "
+                + name
+                + ", and an undo would return to it, not to what the other instances run");
+      }
+    });
+  }
+
+  /// After an undo, waits until the readers that passed before the write pass again. One that still
+  /// fails would load the next change at once, in addition to the canary.
+  ///
+  /// @return a line for the user about one that has not recovered; empty if all have
+  Optional<String> awaitRecovery() throws InterruptedException {
+    long startNanos = System.nanoTime();
+    for (Map.Entry<String, List<Instance>> service : before.entrySet()) {
+      Set<String> readers = new HashSet<>();
+      service.getValue().stream()
+          .filter(it -> it.publication() != null && it.state() == Instance.State.PASSING)
+          .forEach(it -> readers.add(it.name()));
+      long cursor = 0;
+      while (!readers.isEmpty()) {
+        InstanceList list;
+        try {
+          list = InstanceList.read(client, service.getKey(), cursor, ROUND);
+        } catch (ClientError e) {
+          return Optional.of("It is unknown whether the instances have recovered: " + e.text());
+        }
+        cursor = list.index();
+        Optional<Instance> late =
+            list.instances().stream()
+                .filter(it -> readers.contains(it.name()))
+                .filter(it ->
+                    it.state() == Instance.State.FAILING || it.state() == Instance.State.STARTING)
+                .findFirst();
+        if (late.isEmpty()) {
+          break;
+        } else if (since(startNanos).compareTo(RECOVERY) >= 0) {
+          return late.map(
+              it -> Quoting.printable(it.name() + " has not recovered yet: " + it.problem()));
+        }
+        RetryDelay.REAL.pause(PAUSE);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns empty when the write has baked in all services, or else the verdict that ends it.

@@ -151,7 +151,7 @@ public final class KvSync extends ClientCommand {
             keys.values(),
             name -> exclusions.contains(name) || files.isOfExcludedFile(name));
     print(plan, prefix, terminal);
-    if (plan.isEmpty() || dryRun.isOn()) {
+    if (dryRun.isOn() || plan.isEmpty()) {
       return unapplied(plan, keys, terminal);
     }
     if (index.isSet() && new BigInteger(keys.index()).compareTo(new BigInteger(index.text())) < 0) {
@@ -178,7 +178,7 @@ public final class KvSync extends ClientCommand {
         plan(included, DirectoryReader.target(directory, exclusions), exclusions::contains);
     var update = new DirectoryUpdate(directory, plan.writes(), plan.deletions());
     print(plan, directory + "/", terminal);
-    if (plan.isEmpty() || dryRun.isOn()) {
+    if (dryRun.isOn() || plan.isEmpty()) {
       return unapplied(plan, keys, terminal);
     }
     update.apply();
