@@ -3,6 +3,7 @@ package org.consulkv.cli.rollout;
 import java.util.List;
 import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,6 @@ public record Instance(
     State state,
     String problem,
     @Nullable Publication publication) {
-
-  /// The reason of the maintenance mode in which an instance restarts for a change.
-  public static final String RESTART_REASON = "Restarting for a change of configuration";
 
   /// Of the states of an instance's checks, the last in this list is the state of the instance.
   private static final List<State> PRECEDENCE =
@@ -70,7 +68,7 @@ public record Instance(
 
   /// Whether a check is the maintenance mode of a restart for a change.
   public static boolean isRestart(JsonObject check) {
-    return isMaintenance(check) && check.text("Notes").equals(RESTART_REASON);
+    return isMaintenance(check) && check.text("Notes").equals(RestartReason.TEXT);
   }
 
   /// Whether a check stands for the maintenance mode of an instance or a node.

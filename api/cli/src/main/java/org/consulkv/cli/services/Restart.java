@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.rollout.Instance;
+import org.consulkv.ports.RestartReason;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance out of discovery while its program restarts, and tells when that is ready.
@@ -43,7 +44,7 @@ final class Restart {
     drains = true;
     hasPassed = false;
     if (registration.checks().stream().noneMatch(Instance::isMaintenance)) {
-      registration.setMaintenance(true, Instance.RESTART_REASON);
+      registration.setMaintenance(true, RestartReason.TEXT);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.rollout.Instance.State;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class InstanceTest {
   private static final String PROBE = "service:web1:2";
 
   private final JsonObject restart =
-      check("_service_maintenance:web1", "critical", "").put("Notes", Instance.RESTART_REASON);
+      check("_service_maintenance:web1", "critical", "").put("Notes", RestartReason.TEXT);
 
   @Test
   void readsThePublicationAndTheWorstCheck() {

@@ -2,6 +2,7 @@ package org.consulkv.state.cascade;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.ActivityApply;
 import org.consulkv.state.activity.Subject;
@@ -46,7 +47,9 @@ final class CatalogActivity {
     if (subject.kind() == Subject.Kind.MAINTENANCE) {
       ActivityApply.record(txn, Transition.of(subject, Transition.ON, Transition.OFF));
       if (CatalogWork.of(txn).endsMaintenanceOf(check)) {
-        coveredBy(txn, check).forEach(other -> reportIfCritical(txn, other));
+        coveredBy(txn, check).stream()
+            .filter(other -> excuses(check, other))
+            .forEach(other -> reportIfCritical(txn, other));
       }
     } else if (Transition.isFailing(state)) {
       ActivityApply.record(txn, Transition.of(subject, state, Transition.REMOVED));
@@ -72,7 +75,16 @@ final class CatalogActivity {
 
   private static boolean isInMaintenance(Transaction txn, Check check) {
     return find(txn, check.node(), Check.NODE_MAINTENANCE).isPresent()
-        || find(txn, check.node(), Check.SERVICE_MAINTENANCE + check.serviceId()).isPresent();
+        || find(txn, check.node(), Check.SERVICE_MAINTENANCE + check.serviceId())
+            .filter(maintenance -> excuses(maintenance, check))
+            .isPresent();
+  }
+
+  /// A restart for a change excuses the probes of the program, but not the death of the command
+  /// that would end the maintenance.
+  private static boolean excuses(Check maintenance, Check check) {
+    return !maintenance.notes().equals(RestartReason.TEXT)
+        || !check.id().equals("service:" + maintenance.serviceId());
   }
 
   private static Optional<Check> find(Transaction txn, String node, String id) {

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
@@ -137,6 +138,31 @@ class ActivityApplyTest {
         .containsExactly(
             "maintenance off>on",
             "check passing>critical (refused)",
+            "maintenance on>off",
+            "check critical>critical (still critical after maintenance: refused)!");
+  }
+
+  @Test
+  void aRestartForAChangeExcusesProbesButNotTheDeathOfItsSupervisor() {
+    startHealthy();
+    Check process = TestStore.check("n", "service:web-1", "web-1", PASSING);
+    driver.register("n", process);
+    String id = Check.SERVICE_MAINTENANCE + "web-1";
+    var none = Check.Definition.NONE;
+    String notes = RestartReason.TEXT;
+
+    driver.register(
+        "n",
+        new Check("n", id, "m", CRITICAL, notes, "", "web-1", "", null, "", "", "", 0, none, 0, 0));
+    report(CRITICAL, "refused");
+    driver.register("n", process.withResult(CRITICAL, "lost"));
+    driver.apply(new CatalogCommand.Deregister("n", "", id));
+
+    assertThat(news())
+        .containsExactly(
+            "maintenance off>on (" + notes + ")",
+            "check passing>critical (refused)",
+            "check passing>critical (lost)!",
             "maintenance on>off",
             "check critical>critical (still critical after maintenance: refused)!");
   }
