@@ -19,6 +19,7 @@ import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,30 @@ class ConfigRolloutTest {
       assertThat(instancesWith("loaded", "crashes")).as(this::output).isOne();
       assertThat(instancesWith("loaded", "fails")).as(this::output).isOne();
       assertThat(read(folder.resolve("writer.log"))).contains("unknown directive", "500");
+    }
+  }
+
+  @Test
+  void theNextProcessFinishesTheRestartOfAnAgentlessInstanceThatWasKilled() throws Exception {
+    try (Cluster cluster =
+        Cluster.start(
+            folder, 1, List.of(), it -> it.secured(true).with("agentless", "{ enabled = true }"))) {
+      Node server = cluster.leader();
+      String token = token(server, "reader", POLICY.formatted("write", "read"));
+      server.client().put("/v1/kv/config/web/value", "first").reply();
+      String run =
+          "services run -name=web -id=web0 -address=10.0.0.5 -config=config/web/:files -drain=1h"
+              + " -- sleep 3600";
+      Process killed = start(server, token, "readers.log", words(run));
+      awaitPassing(server, 1);
+      server.client().put("/v1/kv/config/web/value", "second").reply();
+      awaitPassing(server, 0);
+      assertThat(killed.destroyForcibly().waitFor(TimeLimits.HANG)).isTrue();
+      assertThat(body(server, CHECKS)).contains("_service_maintenance");
+
+      start(server, token, "readers.log", words(run));
+
+      awaitPassing(server, 1);
     }
   }
 

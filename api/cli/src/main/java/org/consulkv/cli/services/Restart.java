@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// It uses maintenance mode, which leaves the registration and the presence as they are, and covers
 /// the probes that fail meanwhile. It never ends the maintenance of an operator.
 ///
+/// A process that is killed during a restart leaves that maintenance behind. An agent ends it with
+/// the next registration. An agentless instance keeps it, so the next process finishes the restart.
+///
 /// Threading: confined to the command's thread.
 final class Restart {
 
@@ -31,6 +34,7 @@ final class Restart {
   private boolean listens;
   private boolean drains;
   private boolean hasPassed;
+  private boolean hasLookedForLeftover;
 
   Restart(ServiceRegistration registration, Timing timing) {
     this.registration = registration;
@@ -76,6 +80,10 @@ final class Restart {
   ///
   /// @throws ClientError if it must be called again
   void finishWhenReady() {
+    if (!hasLookedForLeftover && registration.isAgentless()) {
+      drains |= registration.checks().stream().anyMatch(Instance::isRestart);
+      hasLookedForLeftover = true;
+    }
     if (!drains || System.nanoTime() - checkedNanos < SETTLING.toNanos() || !listens()) {
       return;
     }

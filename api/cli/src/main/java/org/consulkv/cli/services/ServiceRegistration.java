@@ -226,6 +226,11 @@ public final class ServiceRegistration {
     addressed(request).sendOk().close();
   }
 
+  /// False until the first registration if only the agent's setting makes the instance agentless.
+  boolean isAgentless() {
+    return placement == Placement.AGENTLESS;
+  }
+
   /// Returns the address that the catalog has for the instance; empty unless it is agentless.
   Optional<String> agentlessAddress() {
     if (placement != Placement.AGENTLESS) {
