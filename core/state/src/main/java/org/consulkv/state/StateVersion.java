@@ -65,6 +65,10 @@ public final class StateVersion {
   /// on. Since 2.2.0.
   public static final int DEPENDENT_KEY_ACTIVITY = 4;
 
+  /// The maintenance mode of a restart for a change of configuration does not excuse the check of
+  /// the supervising process. Since 2.2.0.
+  public static final int RESTART_MAINTENANCE = 4;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 3;

@@ -3,6 +3,7 @@ package org.consulkv.state.cascade;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.RestartReason;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.ActivityApply;
 import org.consulkv.state.activity.Subject;
@@ -48,7 +49,7 @@ final class CatalogActivity {
       ActivityApply.record(txn, Transition.of(subject, Transition.ON, Transition.OFF));
       if (CatalogWork.of(txn).endsMaintenanceOf(check)) {
         coveredBy(txn, check).stream()
-            .filter(other -> excuses(check, other))
+            .filter(other -> excuses(txn, check, other))
             .forEach(other -> reportIfCritical(txn, other));
       }
     } else if (Transition.isFailing(state)) {
@@ -76,14 +77,15 @@ final class CatalogActivity {
   private static boolean isInMaintenance(Transaction txn, Check check) {
     return find(txn, check.node(), Check.NODE_MAINTENANCE).isPresent()
         || find(txn, check.node(), Check.SERVICE_MAINTENANCE + check.serviceId())
-            .filter(maintenance -> excuses(maintenance, check))
+            .filter(maintenance -> excuses(txn, maintenance, check))
             .isPresent();
   }
 
   /// A restart for a change excuses the probes of the program, but not the death of the command
   /// that would end the maintenance.
-  private static boolean excuses(Check maintenance, Check check) {
-    return !maintenance.notes().equals(RestartReason.TEXT)
+  private static boolean excuses(Transaction txn, Check maintenance, Check check) {
+    return txn.version() < StateVersion.RESTART_MAINTENANCE
+        || !maintenance.notes().equals(RestartReason.TEXT)
         || !check.id().equals("service:" + maintenance.serviceId());
   }
 
