@@ -116,6 +116,18 @@ class ConfigurationFilesTest {
         """);
   }
 
+  @Test
+  void aProgramThatNeverListensAgainIsReportedAsFailed() throws Exception {
+    run(
+        "local",
+        """
+        put 'return 200 one;'
+        $RUN -grace=3s -- sh -c "mkdir once || exec tail -f /dev/null; exec $NGINX -c files/nginx.conf" 2>run.log & run=$!
+        await passes; put 'return 200 two;'
+        status $run 127; none tail; await check '*former files either*'
+        """);
+  }
+
   private void run(String kind, String script) throws Exception {
     String _ = SupervisionTest.run(kind, FUNCTIONS + script, folder);
   }

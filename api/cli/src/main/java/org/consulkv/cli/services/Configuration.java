@@ -361,6 +361,10 @@ final class Configuration implements AutoCloseable {
   private void judgeProbation(Program program, Restart restart, SignalRelay signals)
       throws IOException, InterruptedException {
     if (fallback == null) {
+      if (restart.hasFailed()) { // the maintenance would hide that for good
+        program.stop(timing.killAfter());
+        throw new IOException("it does not listen with its former files either");
+      }
       return;
     }
     if (program.child().ended().isDone()) {

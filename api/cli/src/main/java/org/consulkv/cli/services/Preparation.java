@@ -80,7 +80,7 @@ final class Preparation {
     } catch (CommandError e) {
       return new Refused(e.text().replaceFirst("^Error! ", ""), wave);
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
-      return new Refused("the files cannot be written: " + e, wave);
+      return new Refused("the files cannot be written: " + e.getMessage(), wave);
     }
     Validation validation = options.validation();
     try {

@@ -32,6 +32,7 @@ final class Restart {
   private long startNanos = System.nanoTime();
   private long checkedNanos = startNanos;
   private boolean listens;
+  private boolean isRestarted;
   private boolean drains;
   private boolean hasPassed;
   private boolean hasLookedForLeftover;
@@ -56,6 +57,7 @@ final class Restart {
   void started() {
     startNanos = System.nanoTime();
     listens = false;
+    isRestarted = true;
   }
 
   /// Whether the program has opened its port since its start.
@@ -68,6 +70,11 @@ final class Restart {
   /// Whether the time that the program has for its start is over.
   boolean isOverdue() {
     return System.nanoTime() - startNanos > timing.grace().toNanos();
+  }
+
+  /// Whether the program was started again, and has not opened its port in time.
+  boolean hasFailed() {
+    return isRestarted && isOverdue() && !listens();
   }
 
   /// Whether [#finishWhenReady] has work left.
