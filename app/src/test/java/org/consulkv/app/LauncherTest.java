@@ -77,8 +77,12 @@ class LauncherTest {
       for argument; do
         case $argument in
           -XX:AOTCacheOutput=*) echo cache >"${argument#*=}" ;;
-          -http-port=*) touch "ready-${argument#*=}"; exec sleep 600 ;;
-          *.StartupCacheTraining) until [ -e "ready-${CONSUL_HTTP_ADDR#*:}" ]; do sleep 0.1; done; exec cat ;;
+          -http-port=*) echo 'snapshot complete'; touch "ready-${argument#*=}"; exec sleep 600 ;;
+          *.StartupCacheTraining)
+            ready=ready-${CONSUL_HTTP_ADDR#*:}
+            until [ -e "$ready" ]; do sleep 0.1; done
+            for victim in $(sed -n 's/^!//p'); do kill -9 "$victim"; rm -f "$ready"; done
+            exit ;;
         esac
       done
       echo "$0 $*"
