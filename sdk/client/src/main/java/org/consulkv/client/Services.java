@@ -27,13 +27,27 @@ import java.util.stream.Stream;
 public final class Services {
   private final Reads reads;
 
+  /// Empty for that of the client.
+  private final String datacenter;
+
   Services(Reads reads) {
+    this(reads, "");
+  }
+
+  private Services(Reads reads, String datacenter) {
     this.reads = reads;
+    this.datacenter = datacenter;
   }
 
   /// Returns a copy whose reads, watches and balancers have this consistency. Does not block.
   public Services withConsistency(Consistency consistency) {
-    return new Services(reads.with(consistency));
+    return new Services(reads.with(consistency), datacenter);
+  }
+
+  /// Returns a copy whose reads, watches and balancers use the catalog of this datacenter; if it is
+  /// empty, that of the client. It does not affect registrations. Does not block.
+  public Services withDatacenter(String datacenter) {
+    return new Services(reads, datacenter);
   }
 
   /// Registers an instance that is healthy while this process runs. It blocks, and behaves in an
@@ -139,7 +153,9 @@ public final class Services {
   /// @throws ConsulException if the first request fails, and no state directory has the names
   public Watch watchNames(Consumer<? super List<String>> listener) {
     return reads.watch(
-        "/v1/catalog/services", json -> json.names().stream().sorted().toList(), listener);
+        inDatacenter("/v1/catalog/services"),
+        json -> json.names().stream().sorted().toList(),
+        listener);
   }
 
   /// Like [#watchCandidates(String, Duration, Consumer, String...)], with a grace period of 30
@@ -203,11 +219,20 @@ public final class Services {
     return new Watches.Source(reads, service, target(service), Services::instances);
   }
 
-  private static String target(String service, String... tags) {
-    return "/v1/health/service/"
-        + Transport.encode(Transport.requireText("the service", service))
-        + "?passing"
-        + Stream.of(tags).map(tag -> "&tag=" + Transport.encode(tag)).collect(Collectors.joining());
+  private String target(String service, String... tags) {
+    return inDatacenter(
+        "/v1/health/service/"
+            + Transport.encode(Transport.requireText("the service", service))
+            + "?passing"
+            + Stream.of(tags)
+                .map(tag -> "&tag=" + Transport.encode(tag))
+                .collect(Collectors.joining()));
+  }
+
+  private String inDatacenter(String target) {
+    return datacenter.isEmpty()
+        ? target
+        : Transport.withQuery(target, "dc=" + Transport.encode(datacenter));
   }
 
   private static List<ServiceInstance> instances(Json list) {

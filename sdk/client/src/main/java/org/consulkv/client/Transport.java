@@ -419,7 +419,8 @@ final class Transport implements AutoCloseable {
     String scoped = target;
     for (Map.Entry<String, String> parameter : scope.entrySet()) {
       if (!parameter.getValue().isEmpty()
-          && !(parameter.getKey().equals("dc") && target.startsWith("/v1/agent/"))) {
+          && !(parameter.getKey().equals("dc")
+              && (target.startsWith("/v1/agent/") || target.matches(".*[?&]dc=.*")))) {
         scoped = withQuery(scoped, parameter.getKey() + "=" + encode(parameter.getValue()));
       }
     }

@@ -2,75 +2,79 @@ package org.consulkv.spring;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.util.StringUtils;
 
 /// The settings of a client. Our properties override those of Spring Cloud Consul, which override
-/// the environment variables.
+/// the environment variables. An empty value counts as absent.
 ///
 /// Threading: immutable.
 final class ClientSettings {
-  private final ConsulKvProperties properties;
-  private final List<URI> addresses;
-  private final Optional<String> token;
+  /// The purpose of a client. Spring Cloud Consul has a token for each.
+  enum Use {
+    CONFIG("config.token"),
+    DISCOVERY("discovery.token");
 
-  private ClientSettings(
-      ConsulKvProperties properties, List<URI> addresses, Optional<String> token) {
-    this.properties = properties;
-    this.addresses = addresses;
-    this.token = token;
+    /// The name of the derived token. Applications cannot set it.
+    final String token;
+
+    Use(String token) {
+      this.token = token;
+    }
   }
 
-  /// Reads the properties of Spring Cloud Consul where ours have no value.
-  ///
-  /// @param part `discovery` or `config`: the part of Spring Cloud Consul whose token is preferred
-  static ClientSettings of(ConsulKvProperties properties, Binder binder, String part) {
-    List<URI> addresses = properties.addresses();
-    if (addresses.isEmpty() && springCloud(binder, "host", "port", "scheme").isPresent()) {
-      String host = springCloud(binder, "host").orElse("localhost");
-      String scheme = springCloud(binder, "scheme").orElse("http");
-      String port = springCloud(binder, "port").orElse("8500");
-      String start = host.contains("://") ? host : scheme + "://" + host;
-      addresses = List.of(URI.create(start + ":" + port));
-    }
-    Optional<String> token =
-        Optional.ofNullable(properties.token())
+  private final List<URI> addresses;
+  private final Optional<String> token;
+  private final Optional<Path> tokenFile;
+  private final Optional<String> datacenter;
+  private final Optional<Duration> timeout;
+  private final Optional<Path> stateDirectory;
+  private final List<String> refusals;
+
+  ClientSettings(StarterSettings settings, Use use) {
+    Bindable<List<URI>> uris = Bindable.listOf(URI.class);
+    Bindable<String> text = Bindable.of(String.class);
+    addresses =
+        settings
+            .explicit("addresses", uris)
+            .filter(list -> !list.isEmpty())
+            .or(() -> settings.derived("addresses", uris))
+            .orElse(List.of());
+    token =
+        settings
+            .explicit("token", text)
             .filter(StringUtils::hasText)
-            .or(() -> springCloud(binder, part + ".acl-token", "token", "config.acl-token"));
-    return new ClientSettings(properties, addresses, token);
+            .or(() -> settings.derived(use.token, text));
+    tokenFile = settings.get("token-file", text).filter(StringUtils::hasText).map(Path::of);
+    datacenter = settings.get("datacenter", text);
+    timeout = settings.get("timeout", Bindable.of(Duration.class));
+    stateDirectory = settings.get("state-directory", text).map(Path::of);
+    refusals = settings.translation().refusals();
   }
 
   boolean hasStateDirectory() {
-    return properties.stateDirectory() != null;
+    return stateDirectory.isPresent();
   }
 
+  /// Returns a builder with these settings.
+  ///
+  /// @throws IllegalArgumentException if the client would lack a protection that is configured
   ConsulClient.Builder builder() {
+    if (!refusals.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", refusals));
+    }
     ConsulClient.Builder builder = ConsulClient.builderFromEnvironment();
     if (!addresses.isEmpty()) {
       builder.addresses(addresses);
     }
-    if (StringUtils.hasText(properties.tokenFile())) {
-      builder.tokenFile(Path.of(properties.tokenFile()));
-    } else {
-      token.ifPresent(builder::token);
-    }
-    Optional.ofNullable(properties.datacenter()).ifPresent(builder::datacenter);
-    Optional.ofNullable(properties.timeout()).ifPresent(builder::timeout);
-    Optional.ofNullable(properties.stateDirectory())
-        .map(Path::of)
-        .ifPresent(builder::stateDirectory);
+    tokenFile.ifPresentOrElse(builder::tokenFile, () -> token.ifPresent(builder::token));
+    datacenter.ifPresent(builder::datacenter);
+    timeout.ifPresent(builder::timeout);
+    stateDirectory.ifPresent(builder::stateDirectory);
     return builder;
-  }
-
-  /// Returns the first of these properties of Spring Cloud Consul that has a value.
-  private static Optional<String> springCloud(Binder binder, String... names) {
-    return Stream.of(names)
-        .map(name -> binder.bind("spring.cloud.consul." + name, String.class).orElseGet(() -> ""))
-        .filter(StringUtils::hasText)
-        .findFirst();
   }
 }

@@ -35,7 +35,7 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
   public List<ConfigImport> resolveProfileSpecific(
       ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
     Binder binder = context.getBinder();
-    ConsulKvProperties properties = binder.bindOrCreate("consul-kv", ConsulKvProperties.class);
+    var settings = new StarterSettings(binder);
     Format format = setting(binder, "format", Bindable.of(Format.class), Format.KEY_VALUE);
     String folders = location.getNonPrefixedValue(PREFIX);
     List<String> contexts =
@@ -48,8 +48,8 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
     return List.of(
         new ConfigImport(
             layout,
-            ClientSettings.of(properties, binder, "config"),
-            properties.enabled(),
+            new ClientSettings(settings, ClientSettings.Use.CONFIG),
+            settings.isOn("enabled") && settings.isOn("config.enabled"),
             !location.isOptional() && isOn(binder, "fail-fast"),
             isOn(binder, "watch.enabled")));
   }
@@ -109,9 +109,6 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
 
   /// Returns our property, or else that of Spring Cloud Consul with the same name.
   private static <T> T setting(Binder binder, String name, Bindable<T> type, T fallback) {
-    return binder
-        .bind("consul-kv.config." + name, type)
-        .orElseGet(() ->
-            binder.bind("spring.cloud.consul.config." + name, type).orElseGet(() -> fallback));
+    return new StarterSettings(binder).get("config." + name, type).orElse(fallback);
   }
 }

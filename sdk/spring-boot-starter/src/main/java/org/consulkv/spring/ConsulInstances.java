@@ -24,7 +24,7 @@ public final class ConsulInstances implements AutoCloseable {
   private final List<Consumer<PushedSupplier>> observers = new ArrayList<>();
 
   ConsulInstances(Services services, ConsulKvProperties.Balancing settings) {
-    this.services = services;
+    this.services = services.withConsistency(settings.consistency());
     this.settings = settings;
     options =
         LoadBalancer.Options.DEFAULT
@@ -53,7 +53,7 @@ public final class ConsulInstances implements AutoCloseable {
 
   /// Asks the agent for the healthy instances.
   List<ServiceInstance> read(String service) {
-    return PushedSupplier.convert(services.healthy(service, tags(service)));
+    return PushedSupplier.convert(services(service).healthy(service, tags(service)));
   }
 
   /// Returns the instances that the load balancers have, without services that have none.
@@ -64,8 +64,13 @@ public final class ConsulInstances implements AutoCloseable {
     return all;
   }
 
+  private Services services(String service) {
+    String datacenter = settings.datacenters().get(service);
+    return datacenter == null ? services : services.withDatacenter(datacenter);
+  }
+
   private String[] tags(String service) {
-    return settings.tags().getOrDefault(service, List.of()).toArray(String[]::new);
+    return settings.tags().getOrDefault(service, settings.defaultTags()).toArray(String[]::new);
   }
 
   synchronized PushedSupplier watch(String service) {
@@ -76,8 +81,9 @@ public final class ConsulInstances implements AutoCloseable {
               service,
               options.idleTimeout(),
               listener ->
-                  services.watchCandidates(
-                      service, settings.emptyGracePeriod(), listener, tags(service)));
+                  services(service)
+                      .watchCandidates(
+                          service, settings.emptyGracePeriod(), listener, tags(service)));
       watches.put(service, watch);
       for (Consumer<PushedSupplier> observer : observers) {
         observer.accept(watch);

@@ -6,24 +6,33 @@ import org.consulkv.client.ConsulClient;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /// The beans of the starter. Their names differ from those of Spring Cloud Consul, which may be in
 /// the same application.
-@AutoConfiguration
-@ConditionalOnProperty(name = "consul-kv.enabled", matchIfMissing = true)
+@AutoConfiguration(
+    afterName = {
+      "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistrationAutoConfiguration",
+      "org.springframework.cloud.netflix.eureka.EurekaClientAutoConfiguration"
+    })
+@Conditional(ConsulKvAutoConfiguration.StarterEnabled.class)
 @EnableConfigurationProperties(ConsulKvProperties.class)
 @Import({
   HealthConfiguration.Boot3.class,
@@ -33,37 +42,53 @@ import org.springframework.core.env.Environment;
 })
 class ConsulKvAutoConfiguration {
   @Bean
+  static MigrationCheck consulKvMigrationCheck(ApplicationContext context) {
+    return new MigrationCheck(context.getEnvironment(), context);
+  }
+
+  @Bean
   @ConditionalOnMissingBean
-  ConsulClient consulKvClient(ConsulKvProperties properties, Environment environment) {
-    return ClientSettings.of(properties, Binder.get(environment), "discovery").builder().build();
+  ConsulClient consulKvClient(Environment environment) {
+    return new ClientSettings(StarterSettings.of(environment), ClientSettings.Use.DISCOVERY)
+        .builder()
+        .build();
   }
 
   @Bean
   Registrar consulKvRegistrar(
       ConsulClient client,
-      ConsulKvProperties properties,
       ApplicationContext context,
       ObjectProvider<ApplicationAvailability> availability) {
     // Listeners run in the order of their creation. This one must have recorded a change of the
     // readiness before the registrar asks Actuator.
     availability.getIfAvailable();
+    ConsulKvProperties properties = StarterSettings.properties(context.getEnvironment());
     return new Registrar(client.services(), properties.registration(), context);
   }
 
+  /// Another registry may define its bean later, hence the fallback.
   @Bean
-  ConsulInstances consulKvInstances(ConsulClient client, ConsulKvProperties properties) {
+  @Fallback
+  @ConditionalOnMissingBean
+  Registration consulKvRegistration(Registrar registrar) {
+    return registrar.localInstance();
+  }
+
+  @Bean
+  ConsulInstances consulKvInstances(ConsulClient client, Environment environment) {
+    ConsulKvProperties properties = StarterSettings.properties(environment);
     return new ConsulInstances(client.services(), properties.loadBalancer());
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnProperty(name = "consul-kv.load-balancer.enabled", matchIfMissing = true)
+  @Conditional(LoadBalancerEnabled.class)
   @LoadBalancerClients(defaultConfiguration = SupplierConfiguration.class)
   static class LoadBalancing {}
 
   /// Without our load balancer, Spring's would use these clients. So they share its switch.
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnDiscoveryEnabled
-  @ConditionalOnExpression("${consul-kv.discovery.enabled:${consul-kv.load-balancer.enabled:true}}")
+  @Conditional(DiscoveryEnabled.class)
   static class Discovery {
     @Bean
     CatalogDiscoveryClient consulKvDiscoveryClient(
@@ -75,6 +100,30 @@ class ConsulKvAutoConfiguration {
     @ConditionalOnProperty(name = "spring.cloud.discovery.reactive.enabled", matchIfMissing = true)
     ReactiveDiscoveryAdapter consulKvReactiveDiscoveryClient(CatalogDiscoveryClient blocking) {
       return new ReactiveDiscoveryAdapter(blocking);
+    }
+  }
+
+  static final class StarterEnabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return StarterSettings.of(context.getEnvironment()).isOn("enabled");
+    }
+  }
+
+  static final class LoadBalancerEnabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return StarterSettings.of(context.getEnvironment()).isOn("load-balancer.enabled");
+    }
+  }
+
+  static final class DiscoveryEnabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      StarterSettings settings = StarterSettings.of(context.getEnvironment());
+      return settings
+          .get("discovery.enabled", Bindable.of(Boolean.class))
+          .orElseGet(() -> settings.isOn("load-balancer.enabled"));
     }
   }
 

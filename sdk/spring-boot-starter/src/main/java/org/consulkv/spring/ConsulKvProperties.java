@@ -5,11 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.client.Consistency;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/// The properties `consul-kv.*`. IDEs show the texts below, which therefore are plain sentences.
+/// The properties `consul-kv.*`; [StarterSettings] adds the defaults from Spring Cloud Consul. IDEs
+/// show the texts below, which therefore are plain sentences.
 ///
 /// @param enabled Whether to configure the client, the registration and the load balancer.
 /// @param addresses Agents in the order of failover, as http://host:port. Defaults to
@@ -39,7 +41,8 @@ record ConsulKvProperties(
   /// @param enabled Whether to register this application.
   /// @param agentless Whether to register with the cluster instead of one agent, also if the agent
   ///   lacks that setting.
-  /// @param name Name of the service. Defaults to spring.application.name.
+  /// @param name Name of the service. Defaults to spring.application.name, with hyphens in place of
+  ///   other characters than letters and digits.
   /// @param id Id of the instance. Defaults to its name, host and port.
   /// @param host Address for callers. Defaults to server.address, and then to the first address
   ///   that spring.cloud.inetutils selects. If it is empty, callers use the address of the agent.
@@ -72,13 +75,16 @@ record ConsulKvProperties(
 
   /// The properties `consul-kv.registration.http-check.*`.
   ///
-  /// @param path Path that the agent requests on the registered host and port.
+  /// @param path Path that the agent requests on the registered host and port. A path of Actuator
+  ///   is requested on the management server, if there is one.
+  /// @param port Port on which the agent requests the path, if it differs.
   /// @param url URL that the agent requests, instead of a path.
   /// @param interval Time between two requests.
   /// @param timeout Time limit of a request.
   /// @param tlsSkipVerify Whether the agent accepts any certificate.
   record HttpCheck(
       @Nullable String path,
+      @Nullable Integer port,
       @Nullable URI url,
       @DefaultValue("5s") Duration interval,
       @DefaultValue("5s") Duration timeout,
@@ -97,6 +103,9 @@ record ConsulKvProperties(
   ///
   /// @param enabled Whether load-balanced clients get their instances from consul-kv.
   /// @param tags Tags that an instance must have, by the name of its service.
+  /// @param defaultTags Tags that an instance must have if its service has no entry in tags.
+  /// @param datacenters Datacenter in which to look up a service, by its name.
+  /// @param consistency Consistency of the lookups.
   /// @param failureLimit Consecutive calls that eject an instance if they fail or get no answer; 0
   ///   for no ejection.
   /// @param failureStatuses HTTP statuses that count as a failure of the instance.
@@ -108,6 +117,9 @@ record ConsulKvProperties(
   record Balancing(
       @DefaultValue("true") boolean enabled,
       @DefaultValue Map<String, List<String>> tags,
+      @DefaultValue List<String> defaultTags,
+      @DefaultValue Map<String, String> datacenters,
+      @DefaultValue("default") Consistency consistency,
       @DefaultValue("3") int failureLimit,
       @DefaultValue({"500", "502", "503", "504"}) Set<Integer> failureStatuses,
       @DefaultValue("1s") Duration stallTime,

@@ -1,9 +1,5 @@
 package org.consulkv.spring;
 
-import java.net.InetAddress;
-import java.net.URI;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -15,7 +11,6 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -38,6 +33,7 @@ final class Registrar
   private final ConsulKvProperties.Instance settings;
   private final ApplicationContext context;
   private final Environment environment;
+  private final LocalInstance local;
   private volatile boolean ready;
   private volatile @Nullable Registration registration;
 
@@ -46,28 +42,22 @@ final class Registrar
     this.settings = settings;
     this.context = context;
     environment = context.getEnvironment();
+    local = new LocalInstance(settings, context);
   }
 
   @Override
   public void start() {
-    // The event of a started web server has another class in Spring Boot 3 and 4; this has not.
-    Integer port =
-        settings.port() != null
-            ? settings.port()
-            : environment.getProperty("local.server.port", Integer.class);
-    if (!settings.enabled() || port == null) {
+    if (!settings.enabled() || local.knownPort().isEmpty()) {
       return;
     }
-    String name =
-        Objects.requireNonNullElse(
-            settings.name(), environment.getProperty("spring.application.name", ""));
-    if (name.isBlank()) {
+    if (!local.hasName()) {
       skip("it has no name. Set spring.application.name");
     } else if (context.containsBean("consulAutoServiceRegistration")
         && environment.getProperty("spring.cloud.consul.discovery.register", Boolean.class, true)) {
       skip("Spring Cloud Consul does. Set spring.cloud.consul.discovery.register=false");
     } else {
-      ServiceInstance instance = instance(name, port);
+      ServiceInstance instance = local.definition();
+      warnIfRenamed(instance.name());
       BooleanSupplier group = healthGroup();
       Registration.Options base =
           Registration.Options.DEFAULT
@@ -103,6 +93,10 @@ final class Registrar
   @Override
   public boolean isRunning() {
     return registration != null;
+  }
+
+  LocalInstance localInstance() {
+    return local;
   }
 
   boolean isRegistered() {
@@ -148,48 +142,24 @@ final class Registrar
 
   private Optional<Registration.HttpCheck> httpCheck(ServiceInstance instance) {
     ConsulKvProperties.HttpCheck check = settings.httpCheck();
-    String scheme = Boolean.parseBoolean(instance.meta().get("secure")) ? "https" : "http";
-    // Without a host, the instance is on the machine of its agent.
-    String host = instance.host().isEmpty() ? "localhost" : instance.host();
-    URI root = ServiceInstance.of(instance.name(), host, instance.port()).uri(scheme);
-    return Optional.ofNullable(check.path())
-        .map(root::resolve)
-        .or(() -> Optional.ofNullable(check.url()))
+    return HttpCheckTarget.url(check, instance, environment)
         .map(url ->
             new Registration.HttpCheck(
                 url, check.interval(), check.timeout(), check.tlsSkipVerify()));
   }
 
-  private ServiceInstance instance(String name, int port) {
-    // The names that Spring Cloud Consul and Spring's load balancer use.
-    Map<String, String> metadata = new HashMap<>(settings.metadata());
-    Optional.ofNullable(environment.getProperty("spring.cloud.loadbalancer.zone"))
-        .ifPresent(zone -> metadata.putIfAbsent("zone", zone));
-    if (Binder.get(environment)
-        .bind("server.ssl", Bindable.mapOf(String.class, Object.class))
-        .isBound()) {
-      metadata.putIfAbsent("secure", environment.getProperty("server.ssl.enabled", "true"));
+  private void warnIfRenamed(String name) {
+    String original = local.applicationName();
+    if (settings.name() == null && !name.equals(original)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "registering the application "
+              + original
+              + " as "
+              + name
+              + ", as Spring Cloud Consul does. Set consul-kv.registration.name to the name that"
+              + " its callers use");
     }
-    ServiceInstance instance =
-        ServiceInstance.of(name, Objects.requireNonNullElseGet(settings.host(), this::host), port)
-            .withTags(settings.tags().toArray(String[]::new))
-            .withMeta(metadata)
-            .withWeight(settings.weight())
-            .withLocality(settings.region(), settings.zone());
-    return settings.id() == null ? instance : instance.withId(settings.id());
-  }
-
-  /// Returns the address of this machine; empty for that of the agent.
-  private String host() {
-    return Optional.ofNullable(
-            Binder.get(environment).bind("server.address", InetAddress.class).orElse(null))
-        .filter(address -> !address.isAnyLocalAddress())
-        .or(() ->
-            context.getBeanProvider(InetUtils.class).stream()
-                .findFirst()
-                .map(InetUtils::findFirstNonLoopbackAddress))
-        .map(InetAddress::getHostAddress)
-        .orElse("");
   }
 
   private static void skip(String reason) {

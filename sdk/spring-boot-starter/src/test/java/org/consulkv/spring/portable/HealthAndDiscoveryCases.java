@@ -421,6 +421,7 @@ public abstract class HealthAndDiscoveryCases {
             "spring.application.name", "shop",
             "spring.main.banner-mode", "off",
             "spring.cloud.consul.enabled", "false",
+            "consul-kv.enabled", "true",
             "management.endpoint.health.probes.enabled", "true",
             "server.address", HOST,
             "server.port", "0",
