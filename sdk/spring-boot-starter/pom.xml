@@ -142,6 +142,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <excludes>
+            <exclude>**/AdminServerTest.class</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
           <classpathDependencyExcludes>
             <exclude>org.springframework.boot:spring-boot-actuator</exclude>
           </classpathDependencyExcludes>
@@ -156,4 +160,62 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Spring Boot Admin gets its own JVM, because the other tests would use its HTTP client. -->
+    <profile>
+      <id>admin-server</id>
+      <activation>
+        <property>
+          <name>test.tags</name>
+          <value>processes</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>admin-server</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override">
+                    <include>**/AdminServerTest.class</include>
+                  </includes>
+                  <excludes combine.self="override">
+                    <exclude>**/*$*</exclude>
+                  </excludes>
+                  <additionalClasspathDependencies combine.children="append">
+                    <dependency>
+                      <groupId>de.codecentric</groupId>
+                      <artifactId>spring-boot-admin-server-cloud</artifactId>
+                      <version>4.1.5</version>
+                      <exclusions>
+                        <exclusion>
+                          <groupId>org.springframework.boot</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                        <exclusion>
+                          <groupId>io.projectreactor</groupId>
+                          <artifactId>reactor-core</artifactId>
+                        </exclusion>
+                        <exclusion>
+                          <groupId>org.slf4j</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                      </exclusions>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

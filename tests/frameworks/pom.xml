@@ -267,6 +267,7 @@
             </goals>
             <configuration>
               <excludes>
+                <exclude>AdminServer*</exclude>
                 <exclude>ClientTest</exclude>
                 <exclude>OnlyStarter*</exclude>
                 <exclude>*Grpc*</exclude>
@@ -296,6 +297,43 @@
                 <exclude>org.springframework.cloud:spring-cloud-gateway-*</exclude>
                 <exclude>org.springframework.cloud:spring-cloud-openfeign-*</exclude>
               </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+          <!-- With Spring Boot Admin, whose HTTP client the other tests would use too. -->
+          <execution>
+            <id>admin-server</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>AdminServer*Test</include>
+              </includes>
+              <classpathDependencyExcludes>
+                <exclude>io.grpc:*</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>de.codecentric</groupId>
+                  <artifactId>spring-boot-admin-server-cloud</artifactId>
+                  <version>3.5.8</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>io.projectreactor</groupId>
+                      <artifactId>reactor-core</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>org.slf4j</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </dependency>
+              </additionalClasspathDependencies>
             </configuration>
           </execution>
           <!-- On Java 17 or 21 the agent runs as a process. older.jdk has no default: tests/run checks and passes it. -->

@@ -69,6 +69,8 @@ public final class LoadBalancer implements Watch {
   ///   has left discovery, for whichever reason; zero to fail at once
   /// @param idleTimeout the time without a use after which the watch stops; zero for never, which
   ///   suits callers that must not block
+  /// @param maxEjectionPercent the largest share of the instances that is ejected at a time, from 1
+  ///   to 100. It always allows one; [OutlierDetector] describes the rounding
   public record Options(
       String zone,
       int failureLimit,
@@ -77,17 +79,18 @@ public final class LoadBalancer implements Watch {
       Duration slowStart,
       Duration stallTime,
       Duration emptyGracePeriod,
-      Duration idleTimeout) {
+      Duration idleTimeout,
+      int maxEjectionPercent) {
     /// No zone and no slow start. Three calls that fail, or get no answer for a second, eject an
-    /// instance for 5 seconds to 1 minute. The grace period is 30 seconds, and the idle timeout 1
-    /// minute.
+    /// instance for 5 seconds to 1 minute. At most half of the instances are ejected. The grace
+    /// period is 30 seconds, and the idle timeout 1 minute.
     public static final Options DEFAULT =
         new Options("", 3, Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ZERO);
 
     /// Validates the settings.
     ///
-    /// @throws IllegalArgumentException if a value is negative, or the ejection times are not
-    ///   positive and in order
+    /// @throws IllegalArgumentException if a value is negative, the ejection times are not positive
+    ///   and in order, or the percentage is out of range
     public Options {
       Objects.requireNonNull(zone, "zone");
       if (failureLimit < 0) {
@@ -100,9 +103,36 @@ public final class LoadBalancer implements Watch {
       Transport.requireNotNegative("stallTime", stallTime);
       Transport.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
       Transport.requireNotNegative("idleTimeout", idleTimeout);
+      if (maxEjectionPercent < 1 || maxEjectionPercent > 100) {
+        throw new IllegalArgumentException("maxEjectionPercent must be from 1 to 100");
+      }
     }
 
-    /// Creates settings with the stall time, grace period and idle timeout of [#DEFAULT].
+    /// Creates settings that eject at most half of the instances.
+    ///
+    /// @throws IllegalArgumentException if a value is out of range
+    public Options(
+        String zone,
+        int failureLimit,
+        Duration ejectionTime,
+        Duration maxEjectionTime,
+        Duration slowStart,
+        Duration stallTime,
+        Duration emptyGracePeriod,
+        Duration idleTimeout) {
+      this(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout,
+          50);
+    }
+
+    /// Creates settings whose other values are those of [#DEFAULT].
     ///
     /// @throws IllegalArgumentException if a value is out of range
     public Options(
@@ -132,7 +162,8 @@ public final class LoadBalancer implements Watch {
           slowStart,
           stallTime,
           emptyGracePeriod,
-          idleTimeout);
+          idleTimeout,
+          maxEjectionPercent);
     }
 
     /// Returns a copy that ejects an instance after this many consecutive failed calls.
@@ -147,7 +178,8 @@ public final class LoadBalancer implements Watch {
           slowStart,
           stallTime,
           emptyGracePeriod,
-          idleTimeout);
+          idleTimeout,
+          maxEjectionPercent);
     }
 
     /// Returns a copy with these times for the first and the longest ejection.
@@ -155,7 +187,31 @@ public final class LoadBalancer implements Watch {
     /// @throws IllegalArgumentException unless `first` is positive, and `max` at least as long
     public Options withEjectionTime(Duration first, Duration max) {
       return new Options(
-          zone, failureLimit, first, max, slowStart, stallTime, emptyGracePeriod, idleTimeout);
+          zone,
+          failureLimit,
+          first,
+          max,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout,
+          maxEjectionPercent);
+    }
+
+    /// Returns a copy that ejects at most this share of the instances at a time.
+    ///
+    /// @throws IllegalArgumentException unless it is from 1 to 100
+    public Options withMaxEjectionPercent(int maxEjectionPercent) {
+      return new Options(
+          zone,
+          failureLimit,
+          ejectionTime,
+          maxEjectionTime,
+          slowStart,
+          stallTime,
+          emptyGracePeriod,
+          idleTimeout,
+          maxEjectionPercent);
     }
 
     /// Returns a copy with this stall time.
@@ -170,7 +226,8 @@ public final class LoadBalancer implements Watch {
           slowStart,
           stallTime,
           emptyGracePeriod,
-          idleTimeout);
+          idleTimeout,
+          maxEjectionPercent);
     }
 
     /// Returns a copy with this grace period for an empty list.
@@ -185,7 +242,8 @@ public final class LoadBalancer implements Watch {
           slowStart,
           stallTime,
           emptyGracePeriod,
-          idleTimeout);
+          idleTimeout,
+          maxEjectionPercent);
     }
 
     /// Returns a copy with this idle timeout.
@@ -200,7 +258,8 @@ public final class LoadBalancer implements Watch {
           slowStart,
           stallTime,
           emptyGracePeriod,
-          idleTimeout);
+          idleTimeout,
+          maxEjectionPercent);
     }
 
     /// Returns a copy with this time for the slow start.
@@ -215,7 +274,8 @@ public final class LoadBalancer implements Watch {
           slowStart,
           stallTime,
           emptyGracePeriod,
-          idleTimeout);
+          idleTimeout,
+          maxEjectionPercent);
     }
   }
 

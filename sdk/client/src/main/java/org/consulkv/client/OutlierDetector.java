@@ -1,6 +1,8 @@
 package org.consulkv.client;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,8 +38,14 @@ import java.util.function.LongSupplier;
 /// - **Trial.** An ejection has expired, and a call starts or fails. The new ejection is twice as
 ///   long, and the success of that call ends it. So a broken instance costs one call per ejection.
 ///
-/// If all instances are ejected, the fault is probably not theirs, and all are readmitted. Keeping
-/// only the last one would send it the whole load when the fault ends.
+/// A fault that many instances share is probably not theirs, and the few that remain would get the
+/// whole load when it ends. So ejections are _enforced_ for at most `maxEjectionPercent` of the
+/// instances, as in Envoy. An instance beyond that limit still gets calls, and any success ends its
+/// ejection. When an enforced ejection ends, the oldest other one takes its place. If all instances
+/// qualify for an ejection, all are readmitted.
+///
+/// The limit is rounded up, so that two dead instances of three are ejected. But it is rounded
+/// down, to at least one, for an instance that failed while the remaining ones were failing too.
 ///
 /// No method blocks or contacts an agent.
 ///
@@ -49,7 +57,7 @@ public final class OutlierDetector<K> {
   private final LongSupplier clockNanos;
   private Map<K, History> histories = Map.of();
 
-  /// Uses the failure limit, the ejection times and the stall time of the options.
+  /// Uses the failure limit, the ejection times and percentage, and the stall time of the options.
   public OutlierDetector(LoadBalancer.Options options) {
     this(options, System::nanoTime);
   }
@@ -82,7 +90,9 @@ public final class OutlierDetector<K> {
   public synchronized void succeeded(K instance) {
     History history = histories.get(instance);
     if (history != null
-        && (history.endsWithSuccess || !history.isEjected(clockNanos.getAsLong()))) {
+        && (history.endsWithSuccess
+            || !history.enforced
+            || !history.isEjected(clockNanos.getAsLong()))) {
       history.readmit();
     }
   }
@@ -91,7 +101,11 @@ public final class OutlierDetector<K> {
   public synchronized void failed(K instance) {
     History history = histories.get(instance);
     if (history != null) {
-      history.failed(clockNanos.getAsLong());
+      long now = clockNanos.getAsLong();
+      history.failed(now);
+      history.sharesFault =
+          histories.values().stream()
+              .anyMatch(other -> other.failures > 0 && !other.isEjected(now));
       updateEjections();
     }
   }
@@ -108,21 +122,38 @@ public final class OutlierDetector<K> {
     }
   }
 
-  /// Ejects the stalled instances, readmits all if none is left, and returns the ejected ones.
+  /// Ejects the stalled instances, readmits all if none is left, and returns those whose ejection
+  /// is enforced.
   synchronized Set<K> updateEjections() {
     long now = clockNanos.getAsLong();
-    Set<K> ejected = new HashSet<>();
+    List<Map.Entry<K, History>> ejected = new ArrayList<>();
     histories.forEach((instance, history) -> {
       history.ejectIfStalled(now);
       if (history.isEjected(now)) {
-        ejected.add(instance);
+        ejected.add(Map.entry(instance, history));
+      } else {
+        history.enforced = false;
       }
     });
     if (ejected.size() == histories.size()) {
       histories.values().forEach(History::readmit);
-      ejected.clear();
+      return Set.of();
     }
-    return ejected;
+    ejected.sort(
+        Map.Entry.comparingByValue(
+            Comparator.comparing((History history) -> !history.enforced)
+                .thenComparingLong(history -> history.ejectedNanos - now)));
+    double limit = histories.size() * options.maxEjectionPercent() / 100.0;
+    Set<K> enforced = new HashSet<>();
+    for (Map.Entry<K, History> entry : ejected) {
+      History history = entry.getValue();
+      boolean roundsDown = history.sharesFault && !history.enforced;
+      history.enforced = enforced.size() < (roundsDown ? Math.max(1, Math.floor(limit)) : limit);
+      if (history.enforced) {
+        enforced.add(entry.getKey());
+      }
+    }
+    return enforced;
   }
 
   /// The calls of one instance since its last success.
@@ -139,6 +170,12 @@ public final class OutlierDetector<K> {
     private double ejectionNanos;
 
     private boolean endsWithSuccess;
+
+    /// Whether the ejection is within the limit, so that the instance gets no calls.
+    private boolean enforced;
+
+    /// Whether an instance that was not ejected was failing at the last failure of this one.
+    private boolean sharesFault;
 
     void started(long now) {
       if (ejectionNanos == 0) {
@@ -174,6 +211,8 @@ public final class OutlierDetector<K> {
       starts = 0;
       failures = 0;
       ejectionNanos = 0;
+      enforced = false;
+      sharesFault = false;
     }
 
     private void eject(long sinceNanos, boolean untilSuccess) {

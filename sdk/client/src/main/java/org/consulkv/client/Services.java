@@ -158,6 +158,18 @@ public final class Services {
         listener);
   }
 
+  /// Calls the listener before it returns, and then from other threads when an instance of any
+  /// service is registered, changed or removed, or a check starts or stops failing. Calls may
+  /// overlap, and do not say what has changed: read the services that you need again. It sends
+  /// three blocking queries, whatever the number of services.
+  ///
+  /// Blocks for three requests. In an outage, the watch is stale, and reports a change afterwards.
+  ///
+  /// @throws ConsulException if one of the first requests fails
+  public Watch watchCatalog(Runnable listener) {
+    return CatalogWatch.start(reads, listener);
+  }
+
   /// Like [#watchCandidates(String, Duration, Consumer, String...)], with a grace period of 30
   /// seconds. Blocks for at most one read.
   ///

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.consulkv.client.LoadBalancer.Options;
 import org.junit.jupiter.api.Test;
 
-/// Tests unanswered calls and trials. [InstanceSelectorTest] tests reported failures.
+/// Tests unanswered calls, trials and the limit of ejections. [InstanceSelectorTest] tests reported
+/// failures.
 class OutlierDetectorTest {
   private static final List<String> ALL = List.of("a", "b", "c");
 
@@ -72,6 +75,82 @@ class OutlierDetectorTest {
       detector = new OutlierDetector<>(options, () -> nowNanos);
       start("a", 3);
       assertThat(availableAfter(2000)).isEqualTo(ALL);
+    }
+  }
+
+  @Test
+  void aFaultOfAllInstancesLeavesAtLeastHalfOfThemAfterAnyNumberOfCalls() {
+    for (int size = 1; size <= 9; size++) {
+      List<String> all = IntStream.range(0, size).mapToObj(Integer::toString).toList();
+      detector = new OutlierDetector<>(Options.DEFAULT, () -> nowNanos);
+      for (int call = 0; call < 200; call++) {
+        List<String> available = detector.available(all, instance -> instance);
+        assertThat(2 * available.size())
+            .as("twice the instances left of %d after %d calls", size, call)
+            .isGreaterThanOrEqualTo(size);
+        String chosen = available.get(call % available.size());
+        detector.started(chosen);
+        detector.failed(chosen);
+        nowNanos += Duration.ofMillis(100).toNanos();
+      }
+    }
+  }
+
+  @Test
+  void anInstanceBeyondTheLimitIsEjectedWhenAnotherReturns() {
+    detector = new OutlierDetector<>(Options.DEFAULT.withMaxEjectionPercent(33), () -> nowNanos);
+    start("b", 3);
+    assertThat(availableAfter(1000)).containsExactly("a", "c");
+    fail("a");
+    assertThat(availableAfter(0)).containsExactly("a", "c");
+    detector.succeeded("b");
+    assertThat(availableAfter(0)).containsExactly("b", "c");
+  }
+
+  @Test
+  void aSuccessClearsTheFailuresOfAnInstanceBeyondTheLimit() {
+    detector = new OutlierDetector<>(Options.DEFAULT.withMaxEjectionPercent(33), () -> nowNanos);
+    fail("b");
+    availableAfter(1000);
+    fail("a");
+    detector.succeeded("a");
+    assertThat(availableAfter(4000)).isEqualTo(ALL);
+  }
+
+  @Test
+  void theLimitAlsoHoldsWhenInstancesLeave() {
+    List<String> four = List.of("a", "b", "c", "d");
+    detector.available(four, instance -> instance);
+    for (int i = 0; i < 3; i++) {
+      detector.failed("a");
+      detector.failed("b");
+    }
+    assertThat(detector.available(four, instance -> instance)).containsExactly("c", "d");
+    List<String> six = List.of("a", "b", "c", "d", "e", "f");
+    detector.available(six, instance -> instance);
+    for (int i = 0; i < 3; i++) {
+      detector.failed("c");
+    }
+    assertThat(detector.available(six, instance -> instance)).hasSize(3);
+    assertThat(detector.available(four, instance -> instance)).hasSize(2);
+  }
+
+  @Test
+  void thePercentageIsRoundedUpWhileTheOthersWork() {
+    Map.of(1, 2, 33, 2, 50, 1, 100, 1)
+        .forEach((percent, left) -> {
+          Options options = Options.DEFAULT.withMaxEjectionPercent(percent);
+          detector = new OutlierDetector<>(options.withZone("other"), () -> nowNanos);
+          fail("a");
+          fail("b");
+          assertThat(availableAfter(0)).as("%d percent", percent).hasSize(left);
+        });
+  }
+
+  private void fail(String instance) {
+    availableAfter(0);
+    for (int i = 0; i < 3; i++) {
+      detector.failed(instance);
     }
   }
 

@@ -1,19 +1,25 @@
 package org.consulkv.spring;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.consulkv.client.ConsulException;
 import org.consulkv.client.Services;
 import org.consulkv.client.Watch;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -21,23 +27,31 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /// Lists the services of the catalog and their healthy instances, and publishes a [HeartbeatEvent]
-/// when Gateway's locator would find other routes.
+/// for the changes that the application's listeners need; see [HeartbeatDemand].
 ///
-/// The locator makes a route for each listed service that has an instance. A watch follows the
-/// names. That is not enough: an instance usually registers as critical, and the names do not
-/// change when it becomes passing. So a monitor also looks up each listed service that a caller has
-/// found empty, until it has an instance. A watch for each service would need as many connections.
-/// The watch and the monitor start with the first call of [#getServices].
+/// A watch follows the names. A monitor collects the changes, and publishes one event for all that
+/// occurred since its last round. Both start with the first call of [#getServices], or with the
+/// application if it needs the changes of instances.
+///
+/// - **Instances.** Spring Boot Admin lists all instances again at each event. One watch of the
+///   catalog reports their changes. A watch for each service would need as many connections.
+/// - **Services.** Gateway's locator makes a route for each listed service that has an instance,
+///   and its load balancer follows the instances. The names are not enough: an instance usually
+///   registers as critical, and they do not change when it becomes passing. So the monitor looks up
+///   each listed service that a caller has found empty, until it has an instance.
 ///
 /// A failed lookup is logged, and returns the last known result or nothing. An exception would make
 /// Spring's composite client skip the other sources.
 ///
 /// Threading: thread-safe. The monitor runs one round at a time, and only it publishes events.
-final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
+final class CatalogDiscoveryClient
+    implements DiscoveryClient, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
   private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
 
-  /// Also limits the rate of events, each of which makes Gateway look up every service.
   private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(1);
+
+  /// An event makes its listeners look up every service. This limits them to 100 lookups a second.
+  private static final Duration PAUSE_PER_SERVICE = Duration.ofMillis(10);
 
   private final Services services;
   private final ConsulInstances instances;
@@ -51,9 +65,13 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
   private final Set<String> foundEmpty = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean changed = new AtomicBoolean();
   private final AtomicBoolean failing = new AtomicBoolean();
+  private final AtomicReference<@Nullable String> failedLookup = new AtomicReference<>();
   private final Disposable.Composite resources = Disposables.composite();
   private volatile List<String> names = List.of();
-  private volatile boolean watching;
+  private volatile HeartbeatDemand demand = HeartbeatDemand.NONE;
+  private volatile boolean watchingNames;
+  private volatile boolean watchingCatalog;
+  private volatile boolean hasPublished; // in the last round
   private boolean monitoring; // guarded by this object's lock
   private List<String> lastListed = List.of(); // guarded by this object's lock
 
@@ -69,6 +87,17 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
                 false)
             || environment.getProperty(
                 "spring.cloud.gateway.discovery.locator.enabled", Boolean.class, false);
+  }
+
+  @Override
+  public void onApplicationEvent(ContextRefreshedEvent event) {
+    if (event.getApplicationContext().equals(context)) {
+      demand = HeartbeatDemand.of(context);
+      if (demand == HeartbeatDemand.INSTANCES) {
+        // An agent that hangs must not delay the start.
+        resources.add(Schedulers.boundedElastic().schedule(this::startMonitor));
+      }
+    }
   }
 
   @Override
@@ -96,19 +125,7 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
 
   @Override
   public synchronized List<String> getServices() {
-    if (!monitoring) {
-      monitoring = true;
-      watchNames();
-      resources.add(
-          Mono.delay(MONITOR_INTERVAL, Schedulers.boundedElastic())
-              .doOnNext(tick -> monitor())
-              .doOnError(error ->
-                  LOG.log(
-                      System.Logger.Level.WARNING, "cannot report a change of the services", error))
-              .repeat()
-              .retry()
-              .subscribe());
-    }
+    startMonitor();
     Set<String> all = new TreeSet<>(names);
     if (isLocator) {
       all.addAll(instances.candidates().keySet());
@@ -126,30 +143,80 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
     resources.dispose();
   }
 
+  private synchronized void startMonitor() {
+    if (monitoring) {
+      return;
+    }
+    monitoring = true;
+    watchNames();
+    resources.add(
+        Mono.defer(() -> Mono.delay(pause(), Schedulers.boundedElastic()))
+            .doOnNext(tick -> monitor())
+            .doOnError(error ->
+                LOG.log(
+                    System.Logger.Level.WARNING, "cannot report a change of the services", error))
+            .repeat()
+            .retry()
+            .subscribe());
+  }
+
+  private Duration pause() {
+    Duration scaled = PAUSE_PER_SERVICE.multipliedBy(hasPublished ? names.size() : 0);
+    return Collections.max(List.of(MONITOR_INTERVAL, scaled));
+  }
+
   private void monitor() {
-    if (!watching) {
+    hasPublished = false;
+    if (!watchingNames) {
       watchNames();
     }
+    if (demand == HeartbeatDemand.INSTANCES && !watchingCatalog) {
+      watchingCatalog = tryStart(() -> services.watchCatalog(() -> changed.set(true)));
+    }
     Set<String> listed = Set.copyOf(getServices());
-    lastKnown.keySet().removeIf(service -> watching && !listed.contains(service));
+    lastKnown.keySet().removeIf(service -> watchingNames && !listed.contains(service));
     foundEmpty.retainAll(listed);
-    if (foundEmpty.removeIf(service -> !lookUp(service).isEmpty())) {
+    if (demand == HeartbeatDemand.NONE) {
+      return;
+    }
+    if (!watchingCatalog && foundEmpty.removeIf(service -> !lookUp(service).isEmpty())) {
+      changed.set(true);
+    }
+    if (watchingCatalog && hasRecovered()) {
       changed.set(true);
     }
     if (changed.getAndSet(false) && !resources.isDisposed()) {
+      hasPublished = true;
       context.publishEvent(new HeartbeatEvent(this, new Object()));
     }
   }
 
+  /// Repeats the last failed lookup, and returns whether it succeeds now. A listener may have
+  /// missed a change because of it.
+  private boolean hasRecovered() {
+    String service = failedLookup.getAndSet(null);
+    if (service == null) {
+      return false;
+    }
+    lookUp(service);
+    return failedLookup.get() == null;
+  }
+
   private void watchNames() {
+    watchingNames = tryStart(() -> services.watchNames(current -> names = current));
+  }
+
+  /// Returns whether the watch has started.
+  private boolean tryStart(Supplier<Watch> start) {
     try {
-      Watch watch = services.watchNames(current -> names = current);
-      watching = true;
+      Watch watch = start.get();
       if (!resources.add(watch::close)) {
         watch.close();
       }
+      return true;
     } catch (ConsulException e) {
       warn(e);
+      return false;
     }
   }
 
@@ -161,6 +228,9 @@ final class CatalogDiscoveryClient implements DiscoveryClient, AutoCloseable {
       return healthy;
     } catch (ConsulException e) {
       warn(e);
+      if (e.kind() != ConsulException.Kind.DENIED) {
+        failedLookup.set(service);
+      }
       return lastKnown.getOrDefault(service, List.of());
     }
   }

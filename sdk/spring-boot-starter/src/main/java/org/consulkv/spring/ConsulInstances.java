@@ -30,6 +30,7 @@ public final class ConsulInstances implements AutoCloseable {
         LoadBalancer.Options.DEFAULT
             .withFailureLimit(settings.failureLimit())
             .withEjectionTime(settings.ejectionTime(), settings.maxEjectionTime())
+            .withMaxEjectionPercent(settings.maxEjectionPercent())
             .withEmptyGracePeriod(settings.emptyGracePeriod())
             .withStallTime(settings.stallTime())
             .withIdleTimeout(settings.idleTimeout());

@@ -112,6 +112,8 @@ record ConsulKvProperties(
   /// @param stallTime Time after which calls without an answer eject an instance; 0 for never.
   /// @param ejectionTime Time of the first ejection. It doubles while the instance keeps failing.
   /// @param maxEjectionTime Time of the longest ejection.
+  /// @param maxEjectionPercent Largest share of the instances of a service that is ejected at a
+  ///   time, from 1 to 100. It always allows one.
   /// @param emptyGracePeriod Time for which the last instances get calls when none is healthy.
   /// @param idleTimeout Time without a call after which the watch of a service stops; 0 for never.
   record Balancing(
@@ -125,6 +127,7 @@ record ConsulKvProperties(
       @DefaultValue("1s") Duration stallTime,
       @DefaultValue("5s") Duration ejectionTime,
       @DefaultValue("1m") Duration maxEjectionTime,
+      @DefaultValue("50") int maxEjectionPercent,
       @DefaultValue("30s") Duration emptyGracePeriod,
       @DefaultValue("1m") Duration idleTimeout) {}
 
@@ -132,5 +135,8 @@ record ConsulKvProperties(
   ///
   /// @param enabled Whether to provide discovery clients. Defaults to
   ///   consul-kv.load-balancer.enabled.
-  record Discovery(@Nullable Boolean enabled) {}
+  /// @param heartbeatEvents Whether to publish a HeartbeatEvent when instances change. Defaults to
+  ///   spring.cloud.consul.discovery.catalog-services-watch.enabled, and then to whether the
+  ///   application has a listener for it.
+  record Discovery(@Nullable Boolean enabled, @Nullable Boolean heartbeatEvents) {}
 }

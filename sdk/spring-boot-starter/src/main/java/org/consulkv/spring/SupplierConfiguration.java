@@ -14,8 +14,13 @@ import org.springframework.util.ClassUtils;
 /// Replaces Spring's chains of suppliers in the context of each load balancer. They are the same,
 /// but begin with a [PushedSupplier] instead of a discovery client and a cache, and omit ejected
 /// instances.
-final class SupplierConfiguration {
+///
+/// Applications do not use this class. It is public because the code that Spring AOT generates
+/// refers to it from another package.
+public final class SupplierConfiguration {
   private static final String PREFIX = "spring.cloud.loadbalancer.";
+
+  SupplierConfiguration() {}
 
   /// An application's default configuration may be read after this one, hence the fallback.
   @Bean

@@ -32,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Registration;
@@ -53,6 +54,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -184,6 +186,27 @@ public abstract class HealthAndDiscoveryCases {
                 awaitHealthy(consul, service, 2);
                 awaitOnlySuccesses(service, connect.apply(service));
               }));
+    }
+  }
+
+  @Test
+  void aFaultOfAllInstancesDoesNotSendAllCallsToOne(ConsulClient consul) throws IOException {
+    var broken = new AtomicBoolean(true);
+    for (int i = 0; i < 4; i++) {
+      int own = 200 + i;
+      register(consul, "four", serve(call -> status(broken.get() ? 500 : own).handle(call)));
+    }
+    awaitHealthy(consul, "four", 4);
+    try (var shop =
+        start(
+            "consul-kv.load-balancer.ejection-time=1h",
+            "consul-kv.load-balancer.max-ejection-time=1h")) {
+      IntSupplier call = restClient(shop, "four");
+      for (int i = 0; i < 11; i++) {
+        assertThrows(HttpServerErrorException.class, call::getAsInt);
+      }
+      broken.set(false);
+      assertTrue(IntStream.generate(call).limit(8).distinct().count() >= 2);
     }
   }
 
