@@ -614,7 +614,7 @@ meth public org.consulkv.client.Services withConsistency(org.consulkv.client.Con
 meth public org.consulkv.client.Services withDatacenter(java.lang.String)
 meth public org.consulkv.client.Watch watchNames(java.util.function.Consumer<? super java.util.List<java.lang.String>>)
 supr java.lang.Object
-hfds reads
+hfds datacenter,reads
 
 CLSS public abstract interface org.consulkv.client.Subscription
 intf java.lang.AutoCloseable

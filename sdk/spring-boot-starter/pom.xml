@@ -137,6 +137,31 @@
           </archive>
         </configuration>
       </plugin>
+      <!-- For SpringCloudConsulPropertiesTest, which reads their configuration metadata. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>spring-cloud-consul</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/spring-cloud-consul</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-core</artifactId><version>4.3.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-config</artifactId><version>4.3.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-discovery</artifactId><version>4.3.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-core</artifactId><version>5.1.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-config</artifactId><version>5.1.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-discovery</artifactId><version>5.1.0</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The compiler needs the Actuator of Spring Boot 3, and the tests that of 4. Both have one artifact id. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestClient;
@@ -73,11 +74,25 @@ class StarterOnBoot3Test {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"discovery.register", "service-registry.enabled", "enabled"})
+  void aSwitchOfSpringCloudConsulHandsTheRegistrationOver(String name, ConsulClient consul) {
+    try (var shop =
+        start(
+            "--spring.cloud.consul." + name + "=false",
+            "--spring.cloud.consul.discovery.tags=kept",
+            "--consul-kv.registration.id=ours")) {
+      String services = consul.request("GET", "/v1/agent/services", "");
+      assertTrue(services.contains("ours") && services.contains("kept"), services);
+      assertEquals(1, shop.getBeansOfType(Registration.class).size());
+    }
+  }
+
   private static ConfigurableApplicationContext start(String... arguments) {
     Stream<String> common =
         Stream.of(
             "--spring.application.name=shop",
-            "--spring.config.import=consul:",
+            "--spring.config.import=optional:consul:",
             "--spring.cloud.consul.config.watch.enabled=false",
             "--spring.cloud.consul.discovery.catalog-services-watch.enabled=false",
             "--management.endpoint.health.show-details=always",

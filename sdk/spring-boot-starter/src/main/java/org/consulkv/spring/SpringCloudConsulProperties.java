@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -26,6 +27,7 @@ final class SpringCloudConsulProperties {
 
   private static final String PUSHED = "changes are pushed at once. Remove it";
   private static final String CHECK = "registration.http-check.";
+  private static final Pattern DURATION_PART = Pattern.compile("([0-9.]+)(ns|us|ms|s|m|h)");
 
   /// Translates the properties with these names; see [Translation] for their form.
   private record Rule(Consumer<Translation> action, List<String> names) {}
@@ -137,8 +139,8 @@ final class SpringCloudConsulProperties {
               ".discovery.heartbeat.enabled",
               ".discovery.health-check-url",
               ".discovery.health-check-path"),
-          text(".discovery.health-check-interval", CHECK + "interval"),
-          text(".discovery.health-check-timeout", CHECK + "timeout"),
+          duration(".discovery.health-check-interval", CHECK + "interval"),
+          duration(".discovery.health-check-timeout", CHECK + "timeout"),
           text(".discovery.health-check-tls-skip-verify", CHECK + "tls-skip-verify"),
           text(".discovery.management-port", CHECK + "port"),
           ignored(
@@ -146,10 +148,10 @@ final class SpringCloudConsulProperties {
                   + " consul-kv.registration.health-group, which needs no request",
               ".discovery.health-check-headers"),
           ignored(
-              "an instance stays registered while its process runs, and is removed after it has"
-                  + " died. See consul-kv.registration.ttl",
+              "an instance is removed after 10 minutes of critical heartbeats. To make it critical"
+                  + " sooner, set consul-kv.registration.ttl",
               ".discovery.health-check-critical-timeout"),
-          rule(SpringCloudConsulProperties::ttl, ".discovery.heartbeat.ttl"),
+          duration(".discovery.heartbeat.ttl", "registration.ttl"),
           rule(
               SpringCloudConsulProperties::healthGroup,
               ".discovery.heartbeat.use-actuator-health",
@@ -183,6 +185,10 @@ final class SpringCloudConsulProperties {
               PUSHED,
               ".discovery.catalog-services-watch-delay",
               ".discovery.catalog-services-watch-timeout"),
+          only(
+              false,
+              "spring.cloud.config.discovery.enabled",
+              "it does not look up a Config Server. Put its URL into spring.config.import"),
           only(false, ".ribbon.enabled", "use consul-kv.load-balancer.enabled"),
 
           // Actuator.
@@ -241,6 +247,10 @@ final class SpringCloudConsulProperties {
   private static Rule map(String name, String ours) {
     return rule(
         in -> in.map(name).forEach((key, value) -> in.set(ours + "[" + key + "]", value)), name);
+  }
+
+  private static Rule duration(String name, String ours) {
+    return rule(in -> in.text(name).ifPresent(text -> in.set(ours, parseDuration(text))), name);
   }
 
   private static Rule normalized(String name, String ours) {
@@ -408,12 +418,19 @@ final class SpringCloudConsulProperties {
     }
   }
 
-  /// A plain number has seconds there, and milliseconds here.
-  private static void ttl(Translation in) {
-    Optional<Duration> ttl =
-        in.text(".discovery.heartbeat.ttl")
-            .map(text -> DurationStyle.detectAndParse(text, ChronoUnit.SECONDS));
-    ttl.ifPresent(value -> in.set("registration.ttl", value));
+  /// Accepts Spring's forms, where a plain number has seconds, and the agent's, such as `1m30s`.
+  private static Duration parseDuration(String text) {
+    if (!text.matches("(" + DURATION_PART.pattern() + ")+")) {
+      return DurationStyle.detectAndParse(text, ChronoUnit.SECONDS);
+    }
+    return DURATION_PART
+        .matcher(text)
+        .results()
+        .map(part -> {
+          long unitNanos = DurationStyle.SIMPLE.parse("1" + part.group(2)).toNanos();
+          return Duration.ofNanos(Math.round(Double.parseDouble(part.group(1)) * unitNanos));
+        })
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   private static void healthGroup(Translation in) {
