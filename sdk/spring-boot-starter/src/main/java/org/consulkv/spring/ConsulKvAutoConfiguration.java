@@ -12,7 +12,6 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
-import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -20,18 +19,13 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /// The beans of the starter. Their names differ from those of Spring Cloud Consul, which may be in
 /// the same application.
-@AutoConfiguration(
-    afterName = {
-      "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistrationAutoConfiguration",
-      "org.springframework.cloud.netflix.eureka.EurekaClientAutoConfiguration"
-    })
+@AutoConfiguration
 @Conditional(ConsulKvAutoConfiguration.StarterEnabled.class)
 @EnableConfigurationProperties(ConsulKvProperties.class)
 @Import({
@@ -64,14 +58,6 @@ class ConsulKvAutoConfiguration {
     availability.getIfAvailable();
     ConsulKvProperties properties = StarterSettings.properties(context.getEnvironment());
     return new Registrar(client.services(), properties.registration(), context);
-  }
-
-  /// Another registry may define its bean later, hence the fallback.
-  @Bean
-  @Fallback
-  @ConditionalOnMissingBean
-  Registration consulKvRegistration(Registrar registrar) {
-    return registrar.localInstance();
   }
 
   @Bean

@@ -117,7 +117,8 @@ class SpringCloudConsulPropertiesTest {
   private static boolean changesSomething(String others, String name) {
     boolean isMap = name.matches(".*(metadata|headers|query-tags|datacenters)");
     boolean isTime = name.matches(".*(ttl|interval|timeout)");
-    List<String> values = isTime ? List.of("=7s") : isMap ? List.of(".a=b") : List.of("=on", "=off");
+    List<String> values =
+        isTime ? List.of("=7s") : isMap ? List.of(".a=b") : List.of("=on", "=off");
     return values.stream()
         .anyMatch(value -> !outcome(others + " " + name + value).equals(outcome(others)));
   }
