@@ -1,6 +1,5 @@
 package org.consulkv.spring;
 
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
@@ -21,18 +20,10 @@ enum HeartbeatDemand {
   /// Changes of any instance.
   INSTANCES;
 
-  private static final String SPRING_CLOUD_SWITCH =
-      "spring.cloud.consul.discovery.catalog-services-watch.enabled";
-
   /// Call it after the refresh of the context, which registers the listeners.
   static HeartbeatDemand of(ApplicationContext context) {
-    Boolean enabled = context.getBean(ConsulKvProperties.class).discovery().heartbeatEvents();
-    if (enabled == null) {
-      enabled =
-          Binder.get(context.getEnvironment())
-              .bind(SPRING_CLOUD_SWITCH, Boolean.class)
-              .orElse(null);
-    }
+    Boolean enabled =
+        StarterSettings.properties(context.getEnvironment()).discovery().heartbeatEvents();
     if (enabled != null) {
       return enabled ? INSTANCES : NONE;
     }

@@ -177,10 +177,7 @@ final class SpringCloudConsulProperties {
               "the catalog comes before other discovery clients, unless"
                   + " consul-kv.discovery.enabled=false",
               ".discovery.order"),
-          only(
-              true,
-              ".discovery.catalog-services-watch.enabled",
-              "the discovery clients follow the catalog, unless consul-kv.discovery.enabled=false"),
+          text(".discovery.catalog-services-watch.enabled", "discovery.heartbeat-events"),
           ignored(
               PUSHED,
               ".discovery.catalog-services-watch-delay",
