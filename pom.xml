@@ -376,6 +376,7 @@
                 <include>examples/java/src/**/*.java</include>
                 <include>tests/applications/src/**/*.java</include>
                 <include>tests/benchmarks/src/**/*.java</include>
+                <include>tests/differential/src/**/*.java</include>
                 <include>tests/interop/src/**/*.java</include>
               </includes>
             </java>
@@ -643,6 +644,15 @@
       <id>benchmarks</id>
       <modules>
         <module>tests/benchmarks</module>
+      </modules>
+    </profile>
+    <!-- Compares the starter with Spring Cloud Consul, on two versions of Spring Boot. tests/run selects this profile. -->
+    <profile>
+      <id>differential</id>
+      <modules>
+        <module>tests/differential/boot3</module>
+        <module>tests/differential/boot4</module>
+        <module>tests/differential</module>
       </modules>
     </profile>
     <!-- The modules that download other projects' clients. `tests/run processes` and `tests/benchmarks/run` build them. -->

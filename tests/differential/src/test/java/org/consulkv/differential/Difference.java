@@ -1,0 +1,31 @@
+package org.consulkv.differential;
+
+import java.util.Locale;
+
+/// The deliberate differences between the starter and Spring Cloud Consul. The guide lists them by
+/// their [#id], and [DifferenceTest] shows each one. Any other difference fails a test.
+enum Difference {
+  DOCUMENTS,
+  FILES_WITH_HYPHEN,
+  NO_FILES,
+  UTF8_PROPERTIES,
+  YAML_DATES,
+  YAML_WITHOUT_MAPPING,
+  MAP_ORDER,
+  INSTANCE_ID,
+  DEFAULT_ADDRESS,
+  DEFAULT_CHECK,
+  SECURE_METADATA,
+  MANAGEMENT_SERVICE,
+  HEALTHY_INSTANCES,
+  WEIGHT_METADATA;
+
+  String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  @Override
+  public String toString() {
+    return id();
+  }
+}
