@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -80,7 +81,7 @@ public abstract class MigratedSettingsCases {
   static class Injecting {
     @Bean
     String cacheName(Registration registration) {
-      registration.getMetadata().put("cache", "on");
+      Objects.requireNonNull(registration.getMetadata()).put("cache", "on");
       return registration.getServiceId();
     }
   }
