@@ -182,7 +182,7 @@ final class CatalogDiscoveryClient
     if (!watchingCatalog && foundEmpty.removeIf(service -> !lookUp(service).isEmpty())) {
       changed.set(true);
     }
-    if (watchingCatalog && hasRecovered()) {
+    if (watchingCatalog && retryFailedLookup()) {
       changed.set(true);
     }
     if (changed.getAndSet(false) && !resources.isDisposed()) {
@@ -193,7 +193,7 @@ final class CatalogDiscoveryClient
 
   /// Repeats the last failed lookup, and returns whether it succeeds now. A listener may have
   /// missed a change because of it.
-  private boolean hasRecovered() {
+  private boolean retryFailedLookup() {
     String service = failedLookup.getAndSet(null);
     if (service == null) {
       return false;
