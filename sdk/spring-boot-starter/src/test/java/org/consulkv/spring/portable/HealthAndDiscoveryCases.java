@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -189,8 +190,10 @@ public abstract class HealthAndDiscoveryCases {
     }
   }
 
-  @Test
-  void aFaultOfAllInstancesDoesNotSendAllCallsToOne(ConsulClient consul) throws IOException {
+  @ParameterizedTest
+  @CsvSource({"unrelated=true, 2", "consul-kv.load-balancer.max-ejection-percent=25, 3"})
+  void aFaultOfAllInstancesDoesNotSendAllCallsToOne(String property, int left, ConsulClient consul)
+      throws IOException {
     var broken = new AtomicBoolean(true);
     for (int i = 0; i < 4; i++) {
       int own = 200 + i;
@@ -199,6 +202,7 @@ public abstract class HealthAndDiscoveryCases {
     awaitHealthy(consul, "four", 4);
     try (var shop =
         start(
+            property,
             "consul-kv.load-balancer.ejection-time=1h",
             "consul-kv.load-balancer.max-ejection-time=1h")) {
       IntSupplier call = restClient(shop, "four");
@@ -206,7 +210,7 @@ public abstract class HealthAndDiscoveryCases {
         assertThrows(HttpServerErrorException.class, call::getAsInt);
       }
       broken.set(false);
-      assertTrue(IntStream.generate(call).limit(8).distinct().count() >= 2);
+      assertTrue(IntStream.generate(call).limit(8).distinct().count() >= left);
     }
   }
 
