@@ -3,6 +3,8 @@ package org.consulkv.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,17 @@ public final class KvEntry {
     session = json.get("Session").text();
     createIndex = json.get("CreateIndex").number();
     modifyIndex = json.get("ModifyIndex").number();
+  }
+
+  /// Returns the fields that the constructor reads.
+  Map<String, Object> json() {
+    return Map.of(
+        "Key", key,
+        "Value", Base64.getEncoder().encodeToString(value),
+        "Flags", flags,
+        "Session", session,
+        "CreateIndex", createIndex,
+        "ModifyIndex", modifyIndex);
   }
 
   /// The whole key.

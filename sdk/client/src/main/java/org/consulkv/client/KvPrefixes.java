@@ -2,12 +2,16 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The keys below several prefixes, read as one state of the store. A transaction that writes to
 /// two of the prefixes is seen as one change. The token needs no permission for other keys, and
@@ -23,26 +27,13 @@ import java.util.function.Consumer;
 ///
 /// Threading: thread-safe.
 public final class KvPrefixes {
+  /// The label of the state that [#watch] saves, and that [#load] uses in an outage.
+  public static final String LATEST = "";
+
   private final Reads reads;
   private final List<String> prefixes;
   private final List<String> targets;
   private final byte[] transaction;
-
-  /// The name of the result in the state directory.
-  private final String stateName;
-
-  /// The entries of all prefixes, and the response that they came from.
-  private record Snapshot(List<KvEntry> entries, QueryWatch.Result result) {
-    static Snapshot of(QueryWatch.Result result) {
-      Json results = Json.parse(result.body()).get("Results");
-      return new Snapshot(byKey(results.list(row -> new KvEntry(row.get("KV")))), result);
-    }
-
-    /// The response to a transaction has no index of its own.
-    long index() {
-      return entries.stream().mapToLong(KvEntry::modifyIndex).max().orElse(0);
-    }
-  }
 
   KvPrefixes(Reads reads, List<String> prefixes) {
     if (prefixes.isEmpty()) {
@@ -53,24 +44,42 @@ public final class KvPrefixes {
     targets = this.prefixes.stream().map(KvPrefixes::target).toList();
     transaction =
         Json.write(this.prefixes.stream().map(it -> KvOperation.list(it).json()).toList());
-    stateName = String.join(" ", targets);
   }
 
   /// Returns the entries, ordered by key. Blocks for one request, and for several in an outage.
   ///
   /// Without a leader, it reads each prefix from any server or from a client agent's cache. If that
-  /// fails too, it returns what [#watch] has saved in the client's state directory. The client's
-  /// error handler is notified of both. [Consistency#CONSISTENT] disables both.
+  /// fails too, it returns what [#watch] has saved in the client's state directory. So it does if
+  /// ACLs hide a prefix of which keys are saved. The client's error handler is notified of all
+  /// these. [Consistency#CONSISTENT] disables them.
   ///
-  /// @throws ConsulException if the agent refuses the request, or an outage leaves no data
+  /// @throws ConsulException if the agent refuses the request, an outage leaves no data, or the
+  ///   result is empty and ACLs may be the cause
   public List<KvEntry> load() {
+    return snapshot().entries();
+  }
+
+  /// Like [#load], with the index and the origin of the entries.
+  public KvSnapshot snapshot() {
+    KvSnapshot saved = saved(LATEST).orElse(null);
     try {
-      return reads.first(targets.get(0), limit -> current(limit).entries(), first -> stale());
+      KvSnapshot read =
+          reads.first(targets.get(0), limit -> current(limit, 0), first -> stale(saved));
+      String denial = denial(saved == null ? List.of() : saved.entries(), read.entries());
+      if (denial.isEmpty()) {
+        return read;
+      }
+      if (saved == null) {
+        throw denied(denial);
+      }
+      reads.background().report(denied(denial + "; using the saved state"));
+      return saved;
     } catch (ConsulException e) {
-      e.requireTransient();
-      Snapshot saved = saved().orElseThrow(() -> e);
+      if (saved == null || !e.isTransient()) {
+        throw e;
+      }
       reads.background().report(e.explained("using the saved state of " + prefixes));
-      return saved.entries();
+      return saved;
     }
   }
 
@@ -79,7 +88,8 @@ public final class KvPrefixes {
   /// report then follows once the cluster has a leader. Failures go to the client's error handler.
   ///
   /// A state is saved in the client's state directory only if the listener does not throw. A state
-  /// in which ACLs hide all keys of a prefix that had some is a failure, and is not reported.
+  /// in which ACLs hide all keys, or all of a prefix that had some, is a failure, and is not
+  /// reported.
   ///
   /// @throws IllegalStateException if the client is closed
   public Subscription watch(Consumer<? super List<KvEntry>> listener) {
@@ -91,20 +101,74 @@ public final class KvPrefixes {
   ///
   /// @throws IllegalStateException if the client is closed
   public Subscription watch(List<KvEntry> loaded, Consumer<? super List<KvEntry>> listener) {
+    AtomicReference<@Nullable List<KvEntry>> last = new AtomicReference<>();
+    return follow(
+        loaded,
+        snapshot -> {
+          if (!snapshot.entries().equals(last.getAndSet(snapshot.entries()))) {
+            listener.accept(snapshot.entries());
+            save(LATEST, snapshot);
+          }
+        });
+  }
+
+  /// Like [#watch(List, Consumer)], but saves nothing, and also reports a new index.
+  ///
+  /// @throws IllegalStateException if the client is closed
+  public Subscription follow(List<KvEntry> loaded, Consumer<? super KvSnapshot> listener) {
     Follower follower = new Follower(List.copyOf(loaded), listener);
     return reads.background().repeat("prefixes", follower::step, follower::close);
   }
 
-  private Snapshot current(Duration limit) {
+  /// Writes the entries that are below these prefixes to the client's state directory, if it has
+  /// one. Blocks for the disk. Failures go to the client's error handler.
+  ///
+  /// @param label distinguishes several states of the same prefixes, such as [#LATEST]
+  public void save(String label, KvSnapshot snapshot) {
+    StateDirectory directory = reads.state();
+    if (directory != null) {
+      List<?> rows =
+          snapshot.entries().stream()
+              .filter(entry -> prefixes.stream().anyMatch(entry.key()::startsWith))
+              .map(entry -> Map.of("KV", entry.json()))
+              .toList();
+      byte[] body = Json.write(Map.of("Results", rows));
+      directory.save(stateName(label), new QueryWatch.Result(snapshot.index(), body, ""));
+    }
+  }
+
+  /// Returns what [#save] has written with this label. Blocks for the disk. It is always empty with
+  /// [Consistency#CONSISTENT].
+  public Optional<KvSnapshot> saved(String label) {
+    return Optional.ofNullable(reads.state())
+        .filter(directory -> reads.consistency() != Consistency.CONSISTENT)
+        .flatMap(directory -> directory.load(stateName(label)))
+        .map(result -> parse(result.body(), result.index(), true));
+  }
+
+  private String stateName(String label) {
+    return label + String.join(" ", targets);
+  }
+
+  /// @param index that of a change that the result includes
+  private KvSnapshot current(Duration limit, long index) {
     String target = reads.consistency() == Consistency.CONSISTENT ? "?consistent" : "";
     Transport.Response response =
         reads.transport().sendRepeatable("PUT", "/v1/txn" + target, transaction, limit);
     response.requireOk();
-    return Snapshot.of(new QueryWatch.Result(0, response.raw().body(), ""));
+    return parse(response.raw().body(), index, false);
+  }
+
+  /// The response to a transaction has no index of its own.
+  private static KvSnapshot parse(byte[] results, long minIndex, boolean isSaved) {
+    List<KvEntry> entries =
+        byKey(Json.parse(results).get("Results").list(row -> new KvEntry(row.get("KV"))));
+    long index = entries.stream().mapToLong(KvEntry::modifyIndex).reduce(minIndex, Math::max);
+    return new KvSnapshot(entries, index, isSaved);
   }
 
   /// Reads from any server, unless that is behind the saved state.
-  private List<KvEntry> stale() {
+  private KvSnapshot stale(@Nullable KvSnapshot saved) {
     List<KvEntry> entries = new ArrayList<>();
     long index = 0;
     for (String target : targets) {
@@ -113,15 +177,60 @@ public final class KvPrefixes {
       index = Math.max(index, response.index());
     }
     reads.reportStale(prefixes.toString());
-    Snapshot saved = saved().orElse(null);
-    return saved != null && saved.index() > index ? saved.entries() : byKey(entries);
+    return saved != null && saved.index() > index
+        ? saved
+        : new KvSnapshot(byKey(entries), index, false);
   }
 
-  private Optional<Snapshot> saved() {
-    return Optional.ofNullable(reads.state())
-        .filter(directory -> reads.consistency() != Consistency.CONSISTENT)
-        .flatMap(directory -> directory.load(stateName))
-        .map(Snapshot::of);
+  /// ACLs filter silently, so a missing permission looks like the absence of keys.
+  ///
+  /// @return why the next entries must not be used; empty if they may
+  private String denial(List<KvEntry> previous, List<KvEntry> next) {
+    if (previous.isEmpty() && next.isEmpty()) {
+      List<String> hidden = prefixes.stream().filter(this::hidesKeys).toList();
+      return hidden.isEmpty() && mayReadAny(prefixes)
+          ? ""
+          : "the token may not read the keys below " + (hidden.isEmpty() ? prefixes : hidden);
+    }
+    for (String prefix : prefixes) {
+      Optional<String> former = firstKey(previous, prefix);
+      if (former.isPresent()
+          && firstKey(next, prefix).isEmpty()
+          && (hidesKeys(prefix) || !mayReadAny(List.of(former.get())))) {
+        return "the token may no longer read the keys below " + prefix;
+      }
+    }
+    return "";
+  }
+
+  private boolean hidesKeys(String prefix) {
+    var headers = reads.transport().get(Consistency.STALE.apply(target(prefix))).raw().headers();
+    return headers.allValues("X-Consul-Results-Filtered-By-ACLs").contains("true");
+  }
+
+  /// Finds what [#hidesKeys] cannot: agents omit that header if the request has no token, and
+  /// Consul always does before release 1.11.
+  ///
+  /// @return true also if the agent cannot say, as without ACLs
+  private boolean mayReadAny(List<String> keys) {
+    Transport transport = reads.transport();
+    byte[] checks =
+        Json.write(
+            keys.stream()
+                .map(it -> Map.of("Resource", "key", "Segment", it, "Access", "read"))
+                .toList());
+    Transport.Response response =
+        transport.sendRepeatable("POST", "/v1/internal/acl/authorize", checks, transport.timeout());
+    return response.status() != 200
+        || response.list(check -> check.get("Allow").isTrue()).contains(true);
+  }
+
+  private static Optional<String> firstKey(List<KvEntry> entries, String prefix) {
+    return entries.stream().map(KvEntry::key).filter(key -> key.startsWith(prefix)).findFirst();
+  }
+
+  private static ConsulException denied(String message) {
+    return new ConsulException(ConsulException.Kind.DENIED, message, null);
   }
 
   private static String target(String prefix) {
@@ -144,61 +253,51 @@ public final class KvPrefixes {
     /// A watch can miss a key that is created and deleted at once, which the transaction has seen.
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
-    private final Consumer<? super List<KvEntry>> listener;
+    private final Consumer<? super KvSnapshot> listener;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
+
+    /// The index of the last change that each watch has seen. It includes deletions.
+    private final Map<String, Long> indexes = new ConcurrentHashMap<>();
+
     private volatile boolean closed;
     private int started;
-    private boolean hasReported;
     private List<KvEntry> last;
+    private @Nullable KvSnapshot reported;
 
-    Follower(List<KvEntry> loaded, Consumer<? super List<KvEntry>> listener) {
+    Follower(List<KvEntry> loaded, Consumer<? super KvSnapshot> listener) {
       last = loaded;
       this.listener = listener;
     }
 
     void step(Background.Task self) {
       for (; started < targets.size(); started++) {
+        String target = targets.get(started);
+        var watch = new QueryWatch<>(reads.withoutState(), target, Kv::entries);
         watches.add(
-            reads.withoutState().watch(targets.get(started), Kv::entries, it -> self.wake()));
+            watch.start(entries -> {
+              indexes.put(target, watch.state().result().index());
+              self.wake();
+            }));
         if (closed) {
           close();
           return;
         }
       }
-      report(self, current(reads.transport().timeout()));
+      report(self, current(reads.transport().timeout(), Collections.max(indexes.values())));
       self.pause(RESYNC);
     }
 
-    private void report(Background.Task self, Snapshot next) {
-      if (hasReported && next.entries().equals(last)) {
+    private void report(Background.Task self, KvSnapshot next) {
+      if (next.equals(reported)) {
         return;
       }
-      for (String prefix : prefixes) {
-        if (hasKeys(last, prefix) && !hasKeys(next.entries(), prefix)) {
-          requireReadable(prefix);
-        }
+      String denial = denial(last, next.entries());
+      if (!denial.isEmpty()) {
+        throw denied(denial + "; keeping the last state");
       }
       last = next.entries();
-      hasReported = true;
-      self.deliver(() -> {
-        listener.accept(next.entries());
-        Optional.ofNullable(reads.state()).ifPresent(it -> it.save(stateName, next.result()));
-      });
-    }
-
-    /// ACLs filter silently, so a lost permission looks like the deletion of all keys.
-    private void requireReadable(String prefix) {
-      var headers = reads.transport().get(target(prefix)).raw().headers();
-      if (headers.allValues("X-Consul-Results-Filtered-By-ACLs").contains("true")) {
-        throw new ConsulException(
-            ConsulException.Kind.DENIED,
-            "the token may no longer read the keys below " + prefix + "; keeping the last state",
-            null);
-      }
-    }
-
-    private static boolean hasKeys(List<KvEntry> entries, String prefix) {
-      return entries.stream().anyMatch(entry -> entry.key().startsWith(prefix));
+      reported = next;
+      self.deliver(() -> listener.accept(next));
     }
 
     void close() {

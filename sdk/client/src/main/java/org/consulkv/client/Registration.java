@@ -4,6 +4,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance registered. With consul-kv, the instance turns critical as soon as this
@@ -87,8 +88,13 @@ public interface Registration extends Subscription {
   /// @param drain the time that callers get to notice the deregistration; may be zero
   /// @param health called for each heartbeat; while it hangs or throws, none is sent
   /// @param httpCheck must pass in addition to the heartbeats; null for none
+  /// @param configStatus called for each heartbeat, to publish its result; null for none
   record Options(
-      Duration ttl, Duration drain, BooleanSupplier health, @Nullable HttpCheck httpCheck) {
+      Duration ttl,
+      Duration drain,
+      BooleanSupplier health,
+      @Nullable HttpCheck httpCheck,
+      @Nullable Supplier<ConfigStatus> configStatus) {
     /// A TTL of 15 seconds, a drain time of 1 second, and always healthy.
     public static final Options DEFAULT =
         new Options(Duration.ofSeconds(15), Duration.ofSeconds(1), () -> true);
@@ -107,28 +113,40 @@ public interface Registration extends Subscription {
       this(ttl, drain, health, null);
     }
 
+    /// Creates settings that publish no configuration.
+    public Options(
+        Duration ttl, Duration drain, BooleanSupplier health, @Nullable HttpCheck httpCheck) {
+      this(ttl, drain, health, httpCheck, null);
+    }
+
+    /// Returns a copy that publishes the instance's configuration in a further check, which always
+    /// passes. Call [Registration#update] after a change.
+    public Options withConfigStatus(Supplier<ConfigStatus> configStatus) {
+      return new Options(ttl, drain, health, httpCheck, configStatus);
+    }
+
     /// Returns a copy with this HTTP check.
     public Options withHttpCheck(HttpCheck httpCheck) {
-      return new Options(ttl, drain, health, httpCheck);
+      return new Options(ttl, drain, health, httpCheck, configStatus);
     }
 
     /// Returns a copy with this TTL.
     ///
     /// @throws IllegalArgumentException unless it is positive
     public Options withTtl(Duration ttl) {
-      return new Options(ttl, drain, health, httpCheck);
+      return new Options(ttl, drain, health, httpCheck, configStatus);
     }
 
     /// Returns a copy with this drain time.
     ///
     /// @throws IllegalArgumentException if it is negative
     public Options withDrain(Duration drain) {
-      return new Options(ttl, drain, health, httpCheck);
+      return new Options(ttl, drain, health, httpCheck, configStatus);
     }
 
     /// Returns a copy with this health check.
     public Options withHealth(BooleanSupplier health) {
-      return new Options(ttl, drain, health, httpCheck);
+      return new Options(ttl, drain, health, httpCheck, configStatus);
     }
   }
 }

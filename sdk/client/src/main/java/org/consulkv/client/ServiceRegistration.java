@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
 ///
@@ -48,6 +49,9 @@ final class ServiceRegistration implements Registration {
 
   private static final Duration MIN_AGENTLESS_TIMEOUT = Duration.ofSeconds(1);
 
+  /// Ten years: the check that carries a [ConfigStatus] says nothing about health.
+  private static final String CARRIER_TTL = "87600h";
+
   private static final String REGISTRANT = "X-Consul-Registrant";
   private static final int REPLACED = 409;
   private static final AtomicLong LAST_REGISTRANT = new AtomicLong();
@@ -74,6 +78,9 @@ final class ServiceRegistration implements Registration {
 
   /// The address of the agent that has accepted the last heartbeat or definition.
   private String currentAgent = "";
+
+  /// The [ConfigStatus] that the agent has accepted last.
+  private volatile String publishedNotes = "";
 
   private long heartbeatNanos;
   private long failingSinceNanos;
@@ -225,7 +232,10 @@ final class ServiceRegistration implements Registration {
           agent -> {
             boolean mayHaveIt =
                 agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
-            if (!mayHaveIt || !update(agent, body) || hasNewToken()) {
+            if (!mayHaveIt
+                || !update(agent, updateTarget(""), body)
+                || hasNewToken()
+                || !publish(agent)) {
               define(agent, status);
             }
             currentAgent = agent.address();
@@ -237,7 +247,7 @@ final class ServiceRegistration implements Registration {
     }
     registered = true;
 
-    presence.maintain(agents.at(currentAgent, agents.timeout()), updateTarget(), body, agentless);
+    presence.maintain(agents.at(currentAgent, agents.timeout()), updateTarget(""), body, agentless);
     for (String former : Set.copyOf(holders)) {
       if (agentless || !former.equals(currentAgent)) {
         leave(former, agentless ? "?agentless=false" : "", LEAVE_TIMEOUT);
@@ -270,20 +280,60 @@ final class ServiceRegistration implements Registration {
     return Collections.min(List.of(share, agents.timeout()));
   }
 
-  private String updateTarget() {
-    return "/v1/agent/check/update/service:" + id + (agentless ? "?agentless" : "");
+  /// @param suffix that of the check's ID
+  private String updateTarget(String suffix) {
+    return "/v1/agent/check/update/service:" + id + suffix + (agentless ? "?agentless" : "");
   }
 
-  /// Returns false if the agent does not know the instance.
-  private boolean update(Transport agent, byte[] body) {
+  /// Sends a new [ConfigStatus]. Registering only its check leaves the presence and the other
+  /// checks as they are. That check also gets a heartbeat, because an agent that restarts keeps a
+  /// TTL check passing only if it has had one.
+  ///
+  /// @return false if the agent does not know the check
+  private boolean publish(Transport agent) {
+    String notes = notes();
+    if (notes.isEmpty()) {
+      return true;
+    }
+    if (!notes.equals(publishedNotes)) {
+      Map<String, Object> check = new HashMap<>(carrier("ID", notes));
+      check.put("ServiceID", instance.id());
+      String target = "/v1/agent/check/register" + (agentless ? "?agentless" : "");
+      agent.put(target, Json.write(check)).requireOk();
+      publishedNotes = notes;
+    }
+    return update(agent, updateTarget(":config"), Json.write(Map.of("Status", "passing")));
+  }
+
+  private String notes() {
+    Supplier<ConfigStatus> status = options.configStatus();
+    return status == null ? "" : status.get().toNotes();
+  }
+
+  /// @param idField differs between the definition of a service and that of a check
+  private Map<String, Object> carrier(String idField, String notes) {
+    return Map.of(
+        idField,
+        "service:" + instance.id() + ":config",
+        "Name",
+        "Configuration",
+        "TTL",
+        CARRIER_TTL,
+        "Status",
+        "passing",
+        "Notes",
+        notes);
+  }
+
+  /// Returns false if the agent does not know the check.
+  private boolean update(Transport agent, String target, byte[] body) {
     try {
-      Transport.Response response = agent.put(updateTarget(), body);
+      Transport.Response response = agent.put(target, body);
       response.requireOk();
       return !agentless || response.isAgentless(); // an older agent may have a local copy
     } catch (ConsulException e) {
       // The status for an unknown check depends on the version of Consul. A refusal means that
-      // another
-      // type of check has taken the ID.
+      // another type of check has taken the ID.
       boolean mayBeUnknown = e.errorKind().isEmpty() && e.status() == 500 && !agentless;
       if (e.status() == 404 || mayBeUnknown || e.errorKind().equals("refused")) {
         return false;
@@ -300,7 +350,8 @@ final class ServiceRegistration implements Registration {
 
   private void define(Transport agent, String status) {
     String token = agents.credentials().token();
-    byte[] definition = Json.write(definition(status));
+    String notes = notes();
+    byte[] definition = Json.write(definition(status, notes));
     Transport named =
         takesOver ? agent.withHeaders(Map.of(REGISTRANT, registrant + "; takeover")) : agent;
     if (requiresAgentless) {
@@ -309,6 +360,7 @@ final class ServiceRegistration implements Registration {
       defineBySetting(named, definition);
     }
     definitionToken = token;
+    publishedNotes = notes;
     presence.forgetLackOfSupport();
   }
 
@@ -405,7 +457,7 @@ final class ServiceRegistration implements Registration {
     return response;
   }
 
-  private Map<String, Object> definition(String status) {
+  private Map<String, Object> definition(String status, String notes) {
     Map<String, Object> service = new HashMap<>();
     service.put("ID", instance.id());
     service.put("Name", instance.name());
@@ -426,8 +478,15 @@ final class ServiceRegistration implements Registration {
             "DeregisterCriticalServiceAfter",
             "10m"));
     HttpCheck http = options.httpCheck();
+    List<Map<String, Object>> checks = new ArrayList<>();
     if (http != null) {
-      service.put("Checks", List.of(definition(http)));
+      checks.add(definition(http));
+    }
+    if (!notes.isEmpty()) {
+      checks.add(carrier("CheckID", notes));
+    }
+    if (!checks.isEmpty()) {
+      service.put("Checks", checks);
     }
     // Older releases of Consul refuse Ports and Locality, even if they are empty.
     if (instance.ports().isEmpty()) {

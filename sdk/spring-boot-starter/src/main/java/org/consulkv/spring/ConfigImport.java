@@ -8,6 +8,7 @@ import org.springframework.boot.context.config.ConfigDataResource;
 /// Threading: immutable.
 final class ConfigImport extends ConfigDataResource {
   final ConfigLayout layout;
+  final ConfigDocuments documents;
   final ClientSettings client;
 
   /// False if the starter is switched off.
@@ -20,11 +21,13 @@ final class ConfigImport extends ConfigDataResource {
 
   ConfigImport(
       ConfigLayout layout,
+      ConfigDocuments documents,
       ClientSettings client,
       boolean isEnabled,
       boolean isRequired,
       boolean isWatched) {
     this.layout = layout;
+    this.documents = documents;
     this.client = client;
     this.isEnabled = isEnabled;
     this.isRequired = isRequired;
@@ -34,12 +37,12 @@ final class ConfigImport extends ConfigDataResource {
   /// Spring Boot loads equal resources only once.
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof ConfigImport that && layout.equals(that.layout);
+    return other instanceof ConfigImport that && toString().equals(that.toString());
   }
 
   @Override
   public int hashCode() {
-    return layout.hashCode();
+    return toString().hashCode();
   }
 
   @Override

@@ -1,34 +1,28 @@
 package org.consulkv.spring;
 
-import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Properties;
-import java.util.TreeMap;
-import org.consulkv.client.KvEntry;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.Profiles;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.io.ByteArrayResource;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
+import java.util.stream.Stream;
 
-/// Maps keys to properties, in the layout that the reference of Spring Cloud Consul describes under
-/// "Distributed Configuration with Consul".
+/// The keys of an import and their precedence, in the layout that the reference of Spring Cloud
+/// Consul describes under "Distributed Configuration with Consul".
+///
+/// A location is a folder with its final slash in the format `KEY_VALUE`, and otherwise a key.
 ///
 /// @param contexts the folders, or the files without their extension, from the lowest precedence to
-///   the highest; without a final slash
+///   the highest; without a profile and a final slash
+/// @param profiles those that have their own variant of each context
+/// @param separator between a context and a profile
 /// @param dataKey the key of the document in each folder
-/// @param profiles those that a YAML document may ask for
-record ConfigLayout(List<String> contexts, Format format, String dataKey, List<String> profiles) {
-  private static final String ACTIVATE = "spring.config.activate";
+/// @param profilesWin whether each variant for a profile overrides all contexts, and not only its
+///   own and the earlier ones
+record ConfigLayout(
+    List<String> contexts,
+    List<String> profiles,
+    String separator,
+    Format format,
+    String dataKey,
+    boolean profilesWin) {
 
   enum Format {
     /// One key for each property.
@@ -41,110 +35,62 @@ record ConfigLayout(List<String> contexts, Format format, String dataKey, List<S
     FILES
   }
 
-  /// The prefixes that contain all keys of this layout.
-  List<String> prefixes() {
-    return contexts.stream().map(it -> it + (format == Format.FILES ? "." : "/")).toList();
-  }
-
-  /// Returns the properties of each folder or document, from the lowest precedence to the highest.
-  ///
-  /// @throws IllegalArgumentException if a value cannot be parsed. It names the key, and has no
-  ///   part of the value, which may be a secret
-  List<Map<String, Object>> layers(List<KvEntry> entries) {
-    Map<String, KvEntry> byKey = new TreeMap<>();
-    entries.forEach(entry -> byKey.put(entry.key(), entry));
-    List<Map<String, Object>> layers = new ArrayList<>();
-    for (String prefix : prefixes()) {
-      if (format == Format.KEY_VALUE) {
-        layers.add(values(prefix, entries));
-        continue;
-      }
-      List<String> names =
-          format == Format.FILES ? List.of("yaml", "yml", "properties") : List.of(dataKey);
-      for (String name : names) {
-        KvEntry entry = byKey.get(prefix + name);
-        if (entry != null) {
-          boolean isYaml = format == Format.FILES ? name.startsWith("y") : format == Format.YAML;
-          layers.addAll(isYaml ? yaml(entry) : List.of(properties(entry)));
+  /// Returns the locations from the lowest precedence to the highest.
+  List<String> locations() {
+    List<String> separators = format == Format.FILES ? List.of("-", separator) : List.of(separator);
+    List<String> locations = new ArrayList<>();
+    List<String> winners = new ArrayList<>();
+    for (String context : contexts) {
+      List<String> endings = endings(".yml", ".yaml", ".properties");
+      endings.forEach(ending -> locations.add(context + ending));
+      for (String ending : endings) {
+        for (String profile : profiles) {
+          separators.forEach(
+              it -> (profilesWin ? winners : locations).add(context + it + profile + ending));
         }
       }
     }
-    return layers;
+    return Stream.concat(locations.stream(), winners.stream()).distinct().toList();
   }
 
-  private static Map<String, Object> values(String folder, List<KvEntry> entries) {
-    Map<String, Object> values = new LinkedHashMap<>();
-    for (KvEntry entry : entries) {
-      if (entry.key().startsWith(folder) && !entry.key().endsWith("/")) {
-        values.put(entry.key().substring(folder.length()).replace('/', '.'), entry.text());
-      }
-    }
-    return values;
+  /// Returns the [#locations] as release 2.1 had them.
+  List<String> formerLocations() {
+    String formerSeparator = format == Format.FILES ? "-" : separator;
+    return contexts.stream()
+        .flatMap(context ->
+            Stream.concat(
+                Stream.of(context), profiles.stream().map(it -> context + formerSeparator + it)))
+        .flatMap(name -> endings(".yaml", ".yml", ".properties").stream().map(name::concat))
+        .toList();
   }
 
-  private static Map<String, Object> properties(KvEntry entry) {
-    Properties parsed = new Properties();
-    try {
-      parsed.load(new StringReader(entry.text()));
-    } catch (IOException | IllegalArgumentException e) {
-      throw invalid(entry, "is not in the properties format: " + e.getMessage());
-    }
-    Map<String, Object> values = new TreeMap<>();
-    parsed.forEach((name, value) -> values.put(name.toString(), value));
-    return values;
+  /// Returns the prefixes that contain all keys. Their order is part of the name of the saved
+  /// state, so it is the former one.
+  List<String> prefixes() {
+    return Stream.concat(formerLocations().stream(), locations().stream())
+        .map(this::prefixOf)
+        .distinct()
+        .toList();
   }
 
-  private List<Map<String, Object>> yaml(KvEntry entry) {
-    List<PropertySource<?>> documents;
-    try {
-      documents =
-          new YamlPropertySourceLoader().load(entry.key(), new ByteArrayResource(entry.bytes()));
-    } catch (IOException | RuntimeException e) {
-      // The parser's message quotes the value, so only its position is kept. Spring throws an
-      // IllegalStateException if SnakeYAML is missing.
-      String reason =
-          !(e instanceof IllegalStateException)
-                  && e instanceof MarkedYAMLException marked
-                  && marked.getProblemMark() != null
-              ? "line "
-                  + (marked.getProblemMark().getLine() + 1)
-                  + ", column "
-                  + (marked.getProblemMark().getColumn() + 1)
-              : e.getClass().getSimpleName();
-      throw invalid(entry, "is not valid YAML: " + reason);
-    }
-    List<Map<String, Object>> layers = new ArrayList<>();
-    for (PropertySource<?> document : documents) {
-      Map<String, Object> values = new LinkedHashMap<>();
-      for (String name : ((EnumerablePropertySource<?>) document).getPropertyNames()) {
-        values.put(name, Objects.requireNonNullElse(document.getProperty(name), ""));
-      }
-      // Spring puts a document that is a scalar or a list under the name "document".
-      if (!values.isEmpty()
-          && values.keySet().stream().allMatch(name -> name.matches("document(\\[.*)?"))
-          && !entry.text().contains("document")) {
-        throw invalid(entry, "is not a YAML mapping of names to values");
-      }
-      if (isActive(entry, values)) {
-        values.keySet().removeIf(name -> name.startsWith(ACTIVATE));
-        layers.add(values);
-      }
-    }
-    return layers;
+  /// Returns the prefix of the most specific context, which is usually the application's own.
+  String mainPrefix() {
+    return contexts.get(contexts.size() - 1) + (format == Format.FILES ? "." : "/");
   }
 
-  private boolean isActive(KvEntry entry, Map<String, Object> document) {
-    Binder binder = new Binder(new MapConfigurationPropertySource(document));
-    if (binder.bind(ACTIVATE + ".on-cloud-platform", String.class).isBound()) {
-      throw invalid(entry, "uses " + ACTIVATE + ".on-cloud-platform; use on-profile instead");
-    }
-    List<String> expressions =
-        binder.bind(ACTIVATE + ".on-profile", Bindable.listOf(String.class)).orElseGet(List::of);
-    return expressions.isEmpty()
-        || Profiles.of(expressions.toArray(String[]::new)).matches(profiles::contains);
+  private List<String> endings(String... extensions) {
+    return switch (format) {
+      case KEY_VALUE -> List.of("/");
+      case YAML, PROPERTIES -> List.of("/" + dataKey);
+      case FILES -> List.of(extensions);
+    };
   }
 
-  private static IllegalArgumentException invalid(KvEntry entry, String problem) {
-    return new IllegalArgumentException("the value of the key " + entry.key() + " " + problem);
+  private String prefixOf(String location) {
+    return switch (format) {
+      case KEY_VALUE -> location;
+      case YAML, PROPERTIES -> location.substring(0, location.length() - dataKey.length());
+      case FILES -> location.substring(0, location.lastIndexOf('.') + 1);
+    };
   }
 }

@@ -1,10 +1,12 @@
 package org.consulkv.spring;
 
-import java.util.List;
+import java.util.Set;
 import org.apache.commons.logging.Log;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.ConsulException;
-import org.consulkv.client.KvEntry;
+import org.consulkv.client.KvPrefixes;
+import org.consulkv.client.KvSnapshot;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -24,22 +26,37 @@ final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
     if (!resource.isEnabled) {
       return ConfigData.EMPTY;
     }
-    // As a profile-specific source, it also overrides files such as application-dev.yml.
+    var keys = new ImportedKeys(resource, read(resource));
+    Set<String> reordered = keys.reordered();
+    if (!reordered.isEmpty()) {
+      log.warn(ImportedKeys.reorderedWarning(reordered));
+    }
+    // As profile-specific sources, they also override files such as application-dev.yml.
     return new ConfigData(
-        List.of(new KeysPropertySource(resource, read(resource))),
+        keys.sources(),
         ConfigData.Option.PROFILE_SPECIFIC,
         ConfigData.Option.IGNORE_IMPORTS,
         ConfigData.Option.IGNORE_PROFILES);
   }
 
-  private List<KvEntry> read(ConfigImport resource) {
+  private @Nullable KvSnapshot read(ConfigImport resource) {
     try (ConsulClient client =
         resource.client.builder().onError(error -> log.warn(error.getMessage())).build()) {
-      return client.kv().prefixes(resource.layout.prefixes()).load();
+      KvPrefixes prefixes = client.kv().prefixes(resource.layout.prefixes());
+      KvSnapshot latest = prefixes.snapshot();
+      KvSnapshot usable =
+          latest.isSaved() ? prefixes.saved(ConfigRefresher.STARTED).orElse(latest) : latest;
+      if (!usable.entries().equals(latest.entries())) {
+        log.warn(
+            "starting with an older configuration than the last accepted one, because a start has"
+                + " succeeded with it; the saved changes follow as a refresh: import="
+                + resource);
+      }
+      return usable;
     } catch (ConsulException e) {
       if (!resource.isRequired) {
         log.warn("starting without the configuration of " + resource + ": " + e.getMessage());
-        return List.of();
+        return null;
       }
       String problem = "cannot read the configuration of " + resource + ": " + e.getMessage();
       throw new IllegalStateException(problem + ". " + advice(e, resource.client), e);

@@ -1,92 +1,172 @@
 package org.consulkv.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.consulkv.client.ConfigStatus;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.ConsulException;
 import org.consulkv.client.KvEntry;
+import org.consulkv.client.KvPrefixes;
+import org.consulkv.client.KvSnapshot;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /// Applies changed keys to the running application, as a whole or not at all.
 ///
 /// One watch covers all imports, so a transaction is one state. Each state takes these steps:
 ///
 /// 1. It is parsed, and tried by the [ConfigValidator]. A failure leaves the application untouched.
-/// 2. It replaces the property sources. One `EnvironmentChangeEvent` makes Spring Cloud bind the
-///    `@ConfigurationProperties` beans again, and the `@RefreshScope` beans are created again.
+/// 2. It replaces the property sources, and the [BeanRefresher] passes it to the beans.
 /// 3. If a bean fails in step 2 for a reason that no trial shows, such as its `@PostConstruct`
-///    method, step 2 is repeated with the previous state.
+///    method, step 2 is repeated with the previous state. The cause may be temporary, so the state
+///    is tried again with back-off, until another one arrives.
 ///
-/// A refused state is thrown to the watch, which logs it and does not save it. So the state
-/// directory only ever has a configuration with which the application has run.
+/// **Saved states.** A refresh creates only some beans, so a state that it accepts can still fail a
+/// start. The state directory therefore has two states of each import: [#STARTED], with which the
+/// application has started, and the latest accepted one. Without an agent, [ConfigLoader] starts
+/// with the first, and this class applies the second when the start has ended. The application thus
+/// repeats what it has survived before.
 ///
-/// Threading: the watch calls it on one thread. A refresh holds the lock of Spring Cloud's
-/// `ContextRefresher`, so it never overlaps one through `/actuator/refresh`.
+/// Threading: guarded by the lock of Spring Cloud's `ContextRefresher`, so a refresh never overlaps
+/// one through `/actuator/refresh`. Any thread may read the status.
 final class ConfigRefresher
-    implements SmartLifecycle, ApplicationListener<EnvironmentChangeEvent>, Ordered {
+    implements SmartLifecycle, ApplicationListener<ApplicationEvent>, Ordered {
+  /// The label of the saved state with which the application has started.
+  static final String STARTED = "started ";
+
   private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+  private static final Duration LAST_RETRY = Duration.ofMinutes(5);
+
+  /// An application whose runner never returns is never ready. It counts as started after this.
+  private static final Duration START_TIME = Duration.ofMinutes(1);
 
   private final ConfigurableApplicationContext context;
-  private final MutablePropertySources sources;
-  private volatile List<KeysPropertySource> accepted = List.of();
-  private volatile @Nullable ConsulClient client;
+  private final ConfigEnvironment environment;
+  private final BeanRefresher beans;
+  private final List<ImportedKeys> atStart;
+  private final Set<String> reordered = new HashSet<>();
+  private volatile List<ImportedKeys> accepted;
+  private volatile ConfigStatus.@Nullable Refusal refusal;
+  private volatile Runnable onStatus = () -> {};
+  private volatile @Nullable Session session;
+  private boolean hasStarted;
+
+  /// The last state that the watch has reported.
+  private @Nullable KvSnapshot latest;
+
+  /// The properties whose reversal has failed, so that beans may have either value.
+  private Set<String> unsettled = Set.of();
+
+  /// What runs between [#start] and [#stop].
+  private record Session(ConsulClient client, ScheduledExecutorService timer) {
+    KvPrefixes keysOf(List<ImportedKeys> imports) {
+      return client.kv().prefixes(prefixes(imports).toList());
+    }
+  }
 
   ConfigRefresher(ConfigurableApplicationContext context) {
     this.context = context;
-    sources = context.getEnvironment().getPropertySources();
+    environment = new ConfigEnvironment(context);
+    beans = new BeanRefresher(context);
+    atStart = environment.imports();
+    accepted = atStart.stream().filter(keys -> keys.resource.isWatched).toList();
+    atStart.forEach(keys -> reordered.addAll(keys.reordered()));
+  }
+
+  /// Whether the application follows changes, and so has a [#status].
+  boolean isWatching() {
+    return !accepted.isEmpty();
+  }
+
+  /// Returns what the application runs, and what it has refused since that has changed.
+  ConfigStatus status() {
+    List<ImportedKeys> state = accepted;
+    KvSnapshot loaded = state.get(0).snapshot;
+    Stream<String> main = Stream.of(state.get(0).resource.layout.mainPrefix());
+    return new ConfigStatus(
+        Stream.concat(main, prefixes(state)).distinct().toList(),
+        version(entries(state)),
+        loaded == null ? 0 : loaded.index(),
+        refusal);
+  }
+
+  /// Sets the listener that is called when the [#status] may have changed. It must not block.
+  void onStatus(Runnable listener) {
+    onStatus = listener;
   }
 
   @Override
   public void start() {
-    List<KeysPropertySource> watched =
-        sources.stream()
-            .filter(KeysPropertySource.class::isInstance)
-            .map(KeysPropertySource.class::cast)
-            .filter(source -> source.resource.isWatched)
-            .toList();
-    if (watched.isEmpty()) {
+    Optional<ClientSettings> settings =
+        Stream.concat(accepted.stream(), atStart.stream())
+            .map(keys -> keys.resource.client)
+            .filter(it -> isWatching() || it.hasStateDirectory())
+            .findFirst();
+    if (settings.isEmpty()) {
       return;
     }
-    accepted = watched;
-    ConsulClient started =
-        watched.get(0).resource.client.builder().onError(ConfigRefresher::log).build();
-    client = started;
-    List<String> prefixes =
-        watched.stream().flatMap(source -> source.resource.layout.prefixes().stream()).toList();
-    List<KvEntry> loaded = watched.stream().flatMap(source -> source.entries.stream()).toList();
-    started.kv().prefixes(prefixes).watch(loaded, this::changed);
+    var threads = new CustomizableThreadFactory("consul-kv-config-");
+    threads.setDaemon(true);
+    var started =
+        new Session(
+            settings.get().builder().onError(ConfigRefresher::log).build(),
+            Executors.newSingleThreadScheduledExecutor(threads));
+    session = started;
+    after(START_TIME, this::started);
+    if (isWatching()) {
+      started.keysOf(accepted).follow(entries(accepted), state -> locked(() -> reported(state)));
+    }
   }
 
   @Override
   public void stop() {
-    ConsulClient started = client;
-    client = null;
-    accepted = List.of();
-    if (started != null) {
-      started.close();
+    Session stopped = session;
+    session = null;
+    if (stopped != null) {
+      stopped.timer().shutdownNow();
+      stopped.client().close();
     }
   }
 
   @Override
   public boolean isRunning() {
-    return client != null;
+    return session != null;
   }
 
-  /// Spring Cloud's own refresh loads all imports again, without a trial. This puts the accepted
-  /// state back before any bean is bound.
   @Override
-  public void onApplicationEvent(EnvironmentChangeEvent event) {
-    install();
+  public void onApplicationEvent(ApplicationEvent event) {
+    if (event instanceof ApplicationReadyEvent ready
+        && context.equals(ready.getApplicationContext())) {
+      locked(this::started);
+    } else if (event instanceof EnvironmentChangeEvent
+        && !event.getSource().equals(context.getEnvironment())) {
+      locked(this::restore);
+    }
   }
 
   @Override
@@ -94,63 +174,216 @@ final class ConfigRefresher
     return HIGHEST_PRECEDENCE;
   }
 
-  private void changed(List<KvEntry> entries) {
-    ContextRefresher refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
-    Object lock = refresher == null ? this : refresher;
-    synchronized (lock) {
-      List<KeysPropertySource> previous = accepted;
-      List<KeysPropertySource> next;
-      try {
-        next = previous.stream().map(it -> new KeysPropertySource(it.resource, entries)).toList();
-      } catch (IllegalArgumentException e) {
-        throw new Refused(String.valueOf(e.getMessage()));
-      }
-      Set<String> names = new TreeSet<>();
-      for (int i = 0; i < next.size(); i++) {
-        previous.get(i).differences(next.get(i)).forEach(names::add);
-      }
-      if (!names.isEmpty()) {
-        change(previous, next, names);
-      }
+  /// Spring Cloud's own refresh loads all imports again, without a trial, and keeps the layers that
+  /// have disappeared. This corrects both before any bean is bound.
+  private void restore() {
+    List<ImportedKeys> state =
+        Stream.concat(
+                accepted.stream(),
+                environment.imports().stream().filter(it -> !it.resource.isWatched))
+            .toList();
+    if (!state.isEmpty()) {
+      environment.install(environment.with(state), state);
     }
   }
 
-  private void change(
-      List<KeysPropertySource> previous, List<KeysPropertySource> next, Set<String> names) {
-    List<String> problems = new ConfigValidator(context).problems(next);
+  private void started() {
+    Session current = session;
+    if (hasStarted || current == null) {
+      return;
+    }
+    hasStarted = true;
+    for (ImportedKeys keys : atStart) {
+      if (keys.snapshot != null) {
+        save(keys, STARTED);
+        if (!keys.snapshot.isSaved() && (latest == null || !keys.resource.isWatched)) {
+          save(keys, KvPrefixes.LATEST);
+        }
+      }
+    }
+    if (latest == null) {
+      applySavedChanges(current);
+    }
+  }
+
+  private void applySavedChanges(Session current) {
+    try {
+      List<ImportedKeys> next =
+          accepted.stream()
+              .map(keys ->
+                  current
+                      .keysOf(List.of(keys))
+                      .saved(KvPrefixes.LATEST)
+                      .filter(saved -> keys.snapshot != null && keys.snapshot.isSaved())
+                      .map(saved -> new ImportedKeys(keys.resource, saved))
+                      .orElse(keys))
+              .toList();
+      Set<String> names = apply(next);
+      if (!names.isEmpty()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "the application has started with an older configuration, and has applied the saved"
+                + " changes since. Beans that a refresh does not reach keep the older values until"
+                + " a start with an agent: changed="
+                + names);
+      }
+    } catch (IllegalArgumentException | Refused e) {
+      log(new Refused("the saved changes do not apply: " + e.getMessage()));
+    }
+    onStatus.run();
+  }
+
+  private void reported(KvSnapshot state) {
+    ConfigStatus.Refusal last = refusal;
+    boolean isRefused =
+        last != null
+            && latest != null
+            && latest.index() == last.index()
+            && latest.entries().equals(state.entries());
+    latest = state;
+    if (last != null && isRefused) {
+      refusal = new ConfigStatus.Refusal(last.version(), state.index(), last.reason());
+      onStatus.run();
+    } else {
+      attempt(state, FIRST_RETRY);
+    }
+  }
+
+  /// @param retry the time until the next attempt, if a bean fails
+  private void attempt(KvSnapshot state, Duration retry) {
+    try {
+      Set<String> names =
+          apply(accepted.stream().map(it -> new ImportedKeys(it.resource, state)).toList());
+      accepted.forEach(keys -> save(keys, KvPrefixes.LATEST));
+      if (!names.isEmpty()) {
+        refusal = null;
+        LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
+        warnOfOrder();
+      }
+    } catch (IllegalArgumentException | Refused e) {
+      String reason = String.valueOf(e.getMessage());
+      refusal = new ConfigStatus.Refusal(version(state.entries()), state.index(), reason);
+      boolean retries = e instanceof BeanFailure;
+      log(new Refused(reason + (retries ? " retry_in=" + retry.toSeconds() + "s" : "")));
+      if (retries) {
+        Duration next = Collections.min(List.of(retry.multipliedBy(2), LAST_RETRY));
+        after(
+            retry,
+            () ->
+                Optional.ofNullable(latest)
+                    .filter(it -> it.entries().equals(state.entries()) && refusal != null)
+                    .ifPresent(it -> attempt(it, next)));
+      }
+    }
+    onStatus.run();
+  }
+
+  /// Returns the names of the properties that have changed.
+  ///
+  /// @throws IllegalArgumentException if a value cannot be decrypted
+  /// @throws Refused if the application keeps the previous state
+  private Set<String> apply(List<ImportedKeys> next) {
+    List<ImportedKeys> previous = accepted;
+    Set<String> names = new TreeSet<>(unsettled);
+    for (int i = 0; i < next.size(); i++) {
+      previous.get(i).differences(next.get(i)).forEach(names::add);
+    }
+    if (entries(previous).equals(entries(next)) && names.isEmpty()) {
+      accepted = next;
+      return names;
+    }
+    ConfigurableEnvironment before = environment.copy();
+    ConfigurableEnvironment after = environment.with(next);
+    List<String> problems =
+        names.isEmpty() ? List.of() : new ConfigValidator(context).problems(after, before);
     if (!problems.isEmpty()) {
       throw new Refused(String.join("; ", problems) + " changed=" + names);
     }
+    environment.install(after, next);
+    if (!names.isEmpty()) {
+      refresh(beans.change(names, before, after), before);
+    }
+    accepted = next;
+    return names;
+  }
+
+  /// Catches everything, because Kotlin throws checked exceptions, and a missing class an `Error`.
+  private void refresh(BeanRefresher.Change change, ConfigurableEnvironment before) {
+    unsettled = Set.of();
     try {
-      refresh(next, names);
-    } catch (Throwable e) { // Kotlin throws checked exceptions, and a missing class an Error
-      LOG.log(System.Logger.Level.DEBUG, "the refresh failed", e);
-      refresh(previous, names);
-      throw new Refused(ConfigValidator.describe(e) + " changed=" + names);
-    }
-    LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
-  }
-
-  private void refresh(List<KeysPropertySource> state, Set<String> names) {
-    accepted = state;
-    install();
-    context.publishEvent(new EnvironmentChangeEvent(context, names));
-    context.getBeanProvider(RefreshScope.class).forEach(RefreshScope::refreshAll);
-    // Otherwise the next request would be the first to find that a bean cannot be created.
-    for (String name : context.getBeanDefinitionNames()) {
-      BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
-      if (ConfigValidator.REFRESH_SCOPE.equals(definition.getScope()) && !definition.isLazyInit()) {
-        context.getBean(name);
+      beans.refresh(change);
+    } catch (Throwable failure) {
+      environment.install(before, accepted);
+      try {
+        beans.refresh(change);
+      } catch (Throwable again) {
+        unsettled = change.names();
+        LOG.log(System.Logger.Level.DEBUG, "the reversal failed", again);
       }
+      LOG.log(System.Logger.Level.DEBUG, "the refresh failed", failure);
+      throw new BeanFailure(ConfigValidator.describe(failure) + " changed=" + change.names());
     }
   }
 
-  private void install() {
-    for (KeysPropertySource source : accepted) {
-      if (sources.contains(source.getName())) {
-        sources.replace(source.getName(), source);
-      }
+  private void warnOfOrder() {
+    Set<String> names = new TreeSet<>();
+    accepted.forEach(keys -> keys.reordered().stream().filter(reordered::add).forEach(names::add));
+    if (!names.isEmpty()) {
+      LOG.log(System.Logger.Level.WARNING, ImportedKeys.reorderedWarning(names));
     }
+  }
+
+  private void save(ImportedKeys keys, String label) {
+    Session current = session;
+    if (current != null && keys.snapshot != null) {
+      current.keysOf(List.of(keys)).save(label, keys.snapshot);
+    }
+  }
+
+  private void after(Duration delay, Runnable step) {
+    Session current = session;
+    if (current == null) {
+      return;
+    }
+    Runnable reporting =
+        () -> {
+          try {
+            locked(step);
+          } catch (RuntimeException e) {
+            log(e);
+          }
+        };
+    Future<?> unused = current.timer().schedule(reporting, delay.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void locked(Runnable step) {
+    ContextRefresher refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
+    Object lock = refresher == null ? this : refresher;
+    synchronized (lock) {
+      step.run();
+    }
+  }
+
+  private static Stream<String> prefixes(List<ImportedKeys> imports) {
+    return imports.stream().flatMap(keys -> keys.resource.layout.prefixes().stream());
+  }
+
+  private static List<KvEntry> entries(List<ImportedKeys> imports) {
+    return imports.stream()
+        .flatMap(keys -> keys.entries().stream())
+        .distinct()
+        .sorted(Comparator.comparing(KvEntry::key))
+        .toList();
+  }
+
+  /// Returns a checksum of the keys and values, which identifies them for people.
+  private static String version(List<KvEntry> entries) {
+    var checksum = new CRC32C();
+    for (KvEntry entry : entries) {
+      checksum.update((entry.key() + '\0' + entry.bytes().length + '\0').getBytes(UTF_8));
+      checksum.update(entry.bytes());
+    }
+    return HexFormat.of().toHexDigits((int) checksum.getValue());
   }
 
   private static void log(RuntimeException error) {
@@ -161,8 +394,15 @@ final class ConfigRefresher
   }
 
   /// A state of the keys that the application cannot use.
-  private static final class Refused extends RuntimeException {
+  private static class Refused extends RuntimeException {
     Refused(String reason) {
+      super(reason);
+    }
+  }
+
+  /// A refusal that a later attempt may not repeat.
+  private static final class BeanFailure extends Refused {
+    BeanFailure(String reason) {
       super(reason);
     }
   }

@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.spring.ConfigLayout.Format;
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.config.StandardConfigDataResource;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.StringUtils;
 
 /// Resolves `consul-kv:` and `consul-kv:/folder;/other` in `spring.config.import`.
@@ -38,23 +41,42 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
     var settings = new StarterSettings(binder);
     Format format = setting(binder, "format", Bindable.of(Format.class), Format.KEY_VALUE);
     String folders = location.getNonPrefixedValue(PREFIX);
-    List<String> contexts =
-        folders.isEmpty()
-            ? defaultContexts(binder, format, profiles.getAccepted())
-            : listedContexts(folders);
     var layout =
         new ConfigLayout(
-            contexts, format, text(binder, "data-key", "data"), profiles.getAccepted());
+            folders.isEmpty() ? defaultContexts(binder) : listedContexts(folders),
+            folders.isEmpty() ? profiles.getAccepted() : List.of(),
+            text(binder, "profile-separator", ","),
+            format,
+            text(binder, "data-key", "data"),
+            isInPlainFile(context));
     return List.of(
         new ConfigImport(
             layout,
+            new ConfigDocuments(profiles.getAccepted(), platform(binder)),
             new ClientSettings(settings, ClientSettings.Use.CONFIG),
             settings.isOn("enabled") && settings.isOn("config.enabled"),
             !location.isOptional() && isOn(binder, "fail-fast"),
             isOn(binder, "watch.enabled")));
   }
 
-  private static List<String> defaultContexts(Binder binder, Format format, List<String> profiles) {
+  /// Spring Boot moves the profile-specific sources of an import to the front only if a file
+  /// without a profile has the import. So that decides the order of Spring Cloud Consul's folders.
+  private static boolean isInPlainFile(ConfigDataLocationResolverContext context) {
+    return context.getParent() != null
+        && !(context.getParent() instanceof StandardConfigDataResource file
+            && file.getProfile() != null);
+  }
+
+  private static CloudPlatform platform(Binder binder) {
+    var environment = new StandardEnvironment();
+    return Stream.concat(
+            Stream.of(CloudPlatform.values()).filter(it -> it.isEnforced(binder)),
+            Stream.of(CloudPlatform.values()).filter(it -> it.isDetected(environment)))
+        .findFirst()
+        .orElse(CloudPlatform.NONE);
+  }
+
+  private static List<String> defaultContexts(Binder binder) {
     String shared = text(binder, "default-context", "application");
     String application =
         binder.bind("spring.application.name", String.class).orElseGet(() -> shared);
@@ -64,15 +86,10 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
             .filter(StringUtils::hasText)
             .distinct()
             .toList();
-    String separator = format == Format.FILES ? "-" : text(binder, "profile-separator", ",");
     List<String> single = List.of(text(binder, "prefix", "config"));
     List<String> contexts = new ArrayList<>();
     for (String prefix : setting(binder, "prefixes", Bindable.listOf(String.class), single)) {
-      for (String name : names) {
-        String context = withoutSlashes(withoutSlashes(prefix) + "/" + name);
-        contexts.add(context);
-        profiles.forEach(profile -> contexts.add(context + separator + profile));
-      }
+      names.forEach(name -> contexts.add(withoutSlashes(withoutSlashes(prefix) + "/" + name)));
     }
     if (contexts.isEmpty()) {
       throw new IllegalArgumentException(

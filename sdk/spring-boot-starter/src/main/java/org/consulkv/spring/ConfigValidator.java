@@ -21,18 +21,17 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.logging.LogLevel;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.convert.TypeDescriptor;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.FieldError;
@@ -51,19 +50,17 @@ import org.springframework.validation.FieldError;
 final class ConfigValidator {
   static final String REFRESH_SCOPE = "refresh";
 
-  private final ConfigurableEnvironment environment;
   private final ConfigurableListableBeanFactory beans;
 
   ConfigValidator(ConfigurableApplicationContext context) {
-    environment = context.getEnvironment();
     beans = context.getBeanFactory();
   }
 
-  /// Returns the problems that these sources would cause in place of those with the same names.
-  List<String> problems(List<KeysPropertySource> candidates) {
-    Map<String, String> problems = bindAll(candidates);
+  /// Returns the problems that the candidate has, and the current environment has not.
+  List<String> problems(ConfigurableEnvironment candidate, ConfigurableEnvironment current) {
+    Map<String, String> problems = bindAll(candidate);
     if (!problems.isEmpty()) {
-      problems.entrySet().removeAll(bindAll(List.of()).entrySet());
+      problems.entrySet().removeAll(bindAll(current).entrySet());
     }
     return List.copyOf(problems.values());
   }
@@ -93,9 +90,15 @@ final class ConfigValidator {
   }
 
   /// Returns the problems by the bean or the expression that has them.
-  private Map<String, String> bindAll(List<KeysPropertySource> replacements) {
+  private Map<String, String> bindAll(ConfigurableEnvironment environment) {
     Map<String, String> problems = new TreeMap<>();
-    try (GenericApplicationContext scratch = scratchContext(replacements)) {
+    try {
+      // A refresh ignores an unknown level, but a start does not.
+      Binder.get(environment).bind("logging.level", Bindable.mapOf(String.class, LogLevel.class));
+    } catch (BindException e) {
+      problems.put("logging.level", describe(e));
+    }
+    try (GenericApplicationContext scratch = scratchContext(environment)) {
       for (String name : beans.getBeanDefinitionNames()) {
         if (!(beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)
             || definition.isAbstract()
@@ -123,20 +126,9 @@ final class ConfigValidator {
   }
 
   /// Its parent is only the bean factory, so its events do not reach the application.
-  private GenericApplicationContext scratchContext(List<KeysPropertySource> replacements) {
-    ConfigurableEnvironment copy = new AbstractEnvironment() {};
-    MutablePropertySources sources = copy.getPropertySources();
-    for (PropertySource<?> source : environment.getPropertySources()) {
-      if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
-        sources.addLast(source);
-      }
-    }
-    replacements.forEach(source -> sources.replace(source.getName(), source));
-    ConfigurationPropertySources.attach(copy);
-    copy.setConversionService(environment.getConversionService());
-
+  private GenericApplicationContext scratchContext(ConfigurableEnvironment environment) {
     var scratch = new GenericApplicationContext();
-    scratch.setEnvironment(copy);
+    scratch.setEnvironment(environment);
     scratch.setClassLoader(beans.getBeanClassLoader());
     scratch.getBeanFactory().setParentBeanFactory(beans);
     scratch.getBeanFactory().setConversionService(beans.getConversionService());

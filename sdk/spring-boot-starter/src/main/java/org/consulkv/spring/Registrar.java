@@ -64,7 +64,8 @@ final class Registrar
               .withTtl(settings.ttl())
               .withDrain(settings.drain())
               .withHealth(() -> ready && isUp(group));
-      Registration.Options options = httpCheck(instance).map(base::withHttpCheck).orElse(base);
+      Registration.Options options =
+          withConfigStatus(httpCheck(instance).map(base::withHttpCheck).orElse(base));
       registration =
           settings.agentless()
               ? services.registerAgentless(instance, options)
@@ -75,6 +76,19 @@ final class Registrar
   @Override
   public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
     ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+    update();
+  }
+
+  private Registration.Options withConfigStatus(Registration.Options options) {
+    ConfigRefresher config = context.getBeanProvider(ConfigRefresher.class).getIfUnique();
+    if (config == null || !config.isWatching()) {
+      return options;
+    }
+    config.onStatus(this::update);
+    return options.withConfigStatus(config::status);
+  }
+
+  private void update() {
     Registration current = registration;
     if (current != null) {
       current.update();

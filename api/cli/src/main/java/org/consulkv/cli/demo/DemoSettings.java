@@ -37,8 +37,7 @@ final class DemoSettings {
   private final Terminal terminal;
   private volatile boolean hasWorkers = true;
   private volatile Publication published =
-      new Publication(
-          PREFIX, UUID.randomUUID().toString(), true, new Revision("", 0), Waves.NONE, null, null);
+      Publication.of(PREFIX, UUID.randomUUID().toString(), true, new Revision("", 0), Waves.NONE);
 
   /// @param registration must not have been sent yet
   DemoSettings(Client client, ServiceRegistration registration, Terminal terminal) {

@@ -85,15 +85,15 @@ final class GuardedServices {
           instances.stream().map(Instance::publication).filter(Objects::nonNull).toList();
       List<Publication> readers =
           all.stream()
-              .filter(it -> keys.stream().anyMatch(key -> key.startsWith(it.prefix())))
+              .filter(it -> keys.stream().anyMatch(key -> it.prefixes().anyMatch(key::startsWith)))
               .toList();
       if (readers.isEmpty() && !all.isEmpty()) {
         terminal.error(
             "Warning! The instances of "
                 + name
-                + " keep "
+                + " read "
                 + Quoting.go(all.getFirst().prefix())
-                + " as files, which this write does not change");
+                + ", which this write does not change");
       } else if (readers.stream().anyMatch(it -> it.stop() != null && it.stop().isFailure())) {
         terminal.error(
             "Warning! The last change has failed in "

@@ -109,7 +109,9 @@ public final class Bake {
     if (published == null
         || former == State.FAILING
         || former == State.MAINTENANCE
-        || !isAffectedByPrefix.computeIfAbsent(published.prefix(), this::hasWrittenKey)) {
+        || published
+            .prefixes()
+            .noneMatch(it -> isAffectedByPrefix.computeIfAbsent(it, this::hasWrittenKey))) {
       return Optional.empty();
     }
     return Optional.of(new Reader(instance, published, published.loaded().index() >= index));

@@ -2,7 +2,9 @@ package org.consulkv.cli.rollout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// leaves the other checks and the presence alone.
 ///
 /// @param prefix the folder of keys, which is empty or ends with a slash
+/// @param otherPrefixes those of further keys that it reads, as a Spring application does
 /// @param process differs between processes, so that an instance finds itself in a list
 /// @param takesTurns false if it loads each change at once
 /// @param loaded what it runs. It is published just before the program gets it, so that whoever
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stop why it does not load the newest revision, although that is not refused here
 public record Publication(
     String prefix,
+    List<String> otherPrefixes,
     String process,
     boolean takesTurns,
     Revision loaded,
@@ -43,6 +47,17 @@ public record Publication(
   /// @param isFailure false if an earlier instance has merely disappeared
   public record Stop(long index, String reason, boolean isFailure) {}
 
+  /// Returns the first publication of an instance that reads one folder.
+  public static Publication of(
+      String prefix, String process, boolean takesTurns, Revision loaded, int wave) {
+    return new Publication(prefix, List.of(), process, takesTurns, loaded, wave, null, null);
+  }
+
+  /// All prefixes of which it reads the keys.
+  public Stream<String> prefixes() {
+    return Stream.concat(Stream.of(prefix), otherPrefixes.stream());
+  }
+
   public static String checkId(String serviceId) {
     return "service:" + serviceId + ":config";
   }
@@ -56,21 +71,24 @@ public record Publication(
 
   /// Returns the publication after a new revision was loaded.
   public Publication loading(Revision revision, int inWave) {
-    return new Publication(prefix, process, takesTurns, revision, inWave, null, null);
+    return new Publication(
+        prefix, otherPrefixes, process, takesTurns, revision, inWave, null, null);
   }
 
   /// Returns the publication after a write that has left or restored the files that it runs. The
   /// refusal stays, so that people can see why a change was withdrawn.
   public Publication keeping(Revision revision) {
-    return new Publication(prefix, process, takesTurns, revision, Waves.NONE, refusal, null);
+    return new Publication(
+        prefix, otherPrefixes, process, takesTurns, revision, Waves.NONE, refusal, null);
   }
 
   public Publication refusing(Refusal newer) {
-    return new Publication(prefix, process, takesTurns, loaded, wave, newer, null);
+    return new Publication(prefix, otherPrefixes, process, takesTurns, loaded, wave, newer, null);
   }
 
   public Publication stopping(Stop newer) {
-    return new Publication(prefix, process, takesTurns, loaded, wave, refusal, newer);
+    return new Publication(
+        prefix, otherPrefixes, process, takesTurns, loaded, wave, refusal, newer);
   }
 
   public String toNotes() {
@@ -121,6 +139,7 @@ public record Publication(
       return Optional.of(
           new Publication(
               notes.text("Prefix"),
+              notes.list("OtherPrefixes").stream().map(JsonObject::textOf).toList(),
               notes.text("Process"),
               notes.isTrue("TakesTurns"),
               revision(notes),

@@ -100,14 +100,12 @@ final class Configuration implements AutoCloseable {
             client, options.prefix(), new Exclusions(false, List.of()), terminal::error);
     preparation = new Preparation(options, directory, client, registration.name(), terminal);
     publication =
-        new Publication(
+        Publication.of(
             options.prefix(),
             UUID.randomUUID().toString(),
             options.takesTurns(),
             new Revision("", 0),
-            Waves.NONE,
-            null,
-            null);
+            Waves.NONE);
   }
 
   /// Provides the files for the start of the program, and adds their version to the definition of

@@ -39,7 +39,7 @@ class CatalogCommandsTest {
 
   @Test
   void showsVersionsRefusalsAndAStoppedRollout() {
-    var running = new Publication("app/", "p", true, new Revision("aaa", 5), 0, null, null);
+    var running = Publication.of("app/", "p", true, new Revision("aaa", 5), 0);
     var refusal = new Publication.Refusal(new Revision("bbb", 9), 1, "line 3:\n\u001b[2Jbad");
     var stop = new Publication.Stop(9, "w1 has refused it", true);
     List<JsonObject> instances =
@@ -68,7 +68,7 @@ class CatalogCommandsTest {
 
   @Test
   void healthDescribesAVersionAndDoesNotTakeItForAHealthCheck() {
-    var running = new Publication("app/", "p", true, new Revision("aaa", 5), 0, null, null);
+    var running = Publication.of("app/", "p", true, new Revision("aaa", 5), 0);
     String instances = JsonWriter.compact(List.of(instance("w1", running.toNotes())));
     agent.on("GET /v1/health/service/web?details=", 200, instances);
 

@@ -27,6 +27,18 @@ class BakeTest {
   }
 
   @Test
+  void heedsTheRefusalOfAReaderOfSeveralFolders() {
+    String notes =
+        """
+        {"Prefix": "own/", "OtherPrefixes": ["app/"], "Version": "a", "Index": 1}
+        """;
+    Publication published = Publication.parse(notes).orElseThrow();
+    Bake bake = after(reader("a", PASSING, published));
+    assertThat(see(bake, reader("a", PASSING, refused(published, WRITE))))
+        .isInstanceOf(Bake.Failed.class);
+  }
+
+  @Test
   void failsIfAPassingInstanceWarnsOrFails() {
     for (State state : List.of(WARNING, FAILING)) {
       Bake bake = after(plain("a", PASSING), plain("b", PASSING));
@@ -126,7 +138,7 @@ class BakeTest {
   }
 
   private static Publication loaded(String prefix, long index) {
-    return new Publication(prefix, "p", true, new Revision("v" + index, index), 1, null, null);
+    return Publication.of(prefix, "p", true, new Revision("v" + index, index), 1);
   }
 
   private static Publication refused(Publication published, long index) {

@@ -18,7 +18,7 @@ class InstanceTest {
 
   @Test
   void readsThePublicationAndTheWorstCheck() {
-    var published = new Publication("c/", "p", true, new Revision("a", 3), 1, null, null);
+    var published = Publication.of("c/", "p", true, new Revision("a", 3), 1);
 
     assertThat(
             instance(

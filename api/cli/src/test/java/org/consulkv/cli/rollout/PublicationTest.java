@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class PublicationTest {
   @Test
   void survivesItsNotes() {
-    var plain = new Publication("", "p", false, new Revision("a", 1L << 40), 2, null, null);
+    var plain = Publication.of("", "p", false, new Revision("a", 1L << 40), 2);
     Publication full =
         plain
             .refusing(new Publication.Refusal(new Revision("b", 7), 1, "line \"1\"\nä"))

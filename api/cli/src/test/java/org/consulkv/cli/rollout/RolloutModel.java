@@ -197,7 +197,7 @@ final class RolloutModel {
       seen = first;
       running = first;
       isBroken = first.effect != Effect.GOOD;
-      published = new Publication(PREFIX, "p" + number, true, first.revision, 0, null, null);
+      published = Publication.of(PREFIX, "p" + number, true, first.revision, 0);
     }
 
     boolean isIdle() {

@@ -77,6 +77,6 @@ class TurnTest {
   }
 
   private static Publication old(int process) {
-    return new Publication("config/", "p" + process, true, OLD, Waves.NONE, null, null);
+    return Publication.of("config/", "p" + process, true, OLD, Waves.NONE);
   }
 }

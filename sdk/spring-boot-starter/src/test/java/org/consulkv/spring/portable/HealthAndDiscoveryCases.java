@@ -427,7 +427,7 @@ public abstract class HealthAndDiscoveryCases {
         () -> consul.services().healthy(service).size() == count);
   }
 
-  private static void await(String what, BooleanSupplier condition) {
+  static void await(String what, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       assertTrue(

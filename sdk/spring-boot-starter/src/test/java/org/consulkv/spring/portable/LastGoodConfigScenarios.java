@@ -1,0 +1,190 @@
+package org.consulkv.spring.portable;
+
+import static org.consulkv.client.KvOperation.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.annotation.Bean;
+
+/// What an application keeps, saves and publishes when a change is bad or cannot be read.
+public abstract class LastGoodConfigScenarios extends ImportingApplications {
+  /// Only a start finds that this is no number.
+  static class Eager {
+    Eager(@Value("${threads:1}") int threads) {
+      assertTrue(threads > 0);
+    }
+  }
+
+  /// Stands for a bean that connects to a server.
+  static class Flaky {
+    final AtomicInteger failures = new AtomicInteger();
+
+    @Bean
+    @RefreshScope
+    Runnable connection() {
+      if (failures.getAndDecrement() > 0) {
+        throw new IllegalStateException("connection refused");
+      }
+      return () -> {};
+    }
+  }
+
+  @ConfigurationProperties("counted")
+  public static class Counted implements InitializingBean {
+    final AtomicInteger bindings = new AtomicInteger();
+    private volatile String text = "";
+
+    public String getText() {
+      return text;
+    }
+
+    public void setText(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public void afterPropertiesSet() {
+      bindings.incrementAndGet();
+    }
+  }
+
+  @Test
+  void startsInAnOutageAfterAPushWithWhichNoStartSucceeds() throws InterruptedException {
+    String eager = "spring.main.sources=" + Eager.class.getName();
+    try (var shop = start(state(), eager)) {
+      kv.transaction(put("config/shop/threads", "many"), put("config/shop/cart/max-items", "5"));
+      awaitLog("configuration refreshed");
+      assertReady(shop, 5);
+    }
+    for (int restart = 0; restart < 2; restart++) {
+      try (var shop = start(state(), eager, NO_AGENT)) {
+        awaitLog("has started with an older configuration");
+        assertReady(shop, 5);
+      }
+    }
+  }
+
+  @Test
+  void refusesAnUnknownLoggingLevel() throws InterruptedException {
+    try (var shop = start(state())) {
+      kv.put("config/shop/logging/level/example", "LOUD");
+      awaitLog("cannot bind logging.level.example");
+      assertReady(shop, 1);
+    }
+    try (var shop = start(state(), NO_AGENT)) {
+      assertReady(shop, 1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"consul-kv.token=", "consul-kv.token-file="})
+  void doesNotStartWithoutKeysThatItMayNotRead(String token) throws Exception {
+    kv.put("config/shop/cart/max-items", "5");
+    start(state()).close();
+    useNewToken(SERVICES);
+    assertContains(
+        "may read these keys",
+        assertThrows(RuntimeException.class, () -> start(token)).getMessage());
+    try (var shop = start(state(), token)) {
+      awaitLog("may no longer read");
+      assertReady(shop, 5);
+    }
+    try (var shop = start(state(), NO_AGENT)) {
+      assertReady(shop, 5);
+    }
+  }
+
+  @Test
+  void keepsTheSavedStateIfItMayReadOnlySomeOfItsFormerFolders() throws Exception {
+    kv.put("config/application/banner", "sale");
+    kv.put("config/shop/cart/max-items", "5");
+    start(state()).close();
+    useNewToken(SERVICES + " key_prefix \"config/application\" { policy = \"read\" }");
+    try (var shop = start(state())) {
+      assertReady(shop, 5);
+    }
+  }
+
+  @Test
+  void savesTheStateOfSeveralImports() {
+    kv.transaction(put("other/a/banner", "sale"), put("other/b/cart/max-items", "5"));
+    String imports = "spring.config.import=consul-kv:/other/a,consul-kv:/other/b";
+    start(state(), imports).close();
+    try (var shop = start(state(), imports, NO_AGENT)) {
+      assertEquals("sale", property(shop, "banner"));
+      assertReady(shop, 5);
+    }
+  }
+
+  @Test
+  void triesAChangeAgainAfterABeanHasFailed() throws InterruptedException {
+    try (var shop = start("spring.main.sources=" + Flaky.class.getName())) {
+      shop.getBean(Flaky.class).failures.set(3); // the change, its reversal, and the first retry
+      kv.put("config/shop/cart/max-items", "5");
+      awaitLog("cannot create the bean scopedTarget.connection");
+      awaitLog("configuration refreshed");
+      assertReady(shop, 5);
+    }
+  }
+
+  @Test
+  void bindsOnlyTheBeansWhosePropertiesChange() throws InterruptedException {
+    try (var shop =
+        start("spring.main.sources=" + Counted.class.getName(), "counted.text=${word:none}")) {
+      Counted counted = shop.getBean(Counted.class);
+      kv.put("config/shop/counted-elsewhere", "1");
+      awaitLog("configuration refreshed");
+      assertEquals(1, counted.bindings.get());
+
+      kv.put("config/shop/word", "new");
+      awaitLog("configuration refreshed");
+      assertEquals("new", counted.getText());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void publishesWhatItRunsAndWhatItRefuses(boolean agentless) {
+    kv.put("config/application/banner", "sale");
+    try (var shop =
+        start("consul-kv.registration.port=1", "consul-kv.registration.agentless=" + agentless)) {
+      awaitPublished("config/application/");
+
+      kv.put("config/shop/cart/max-items", "0");
+      awaitPublished("must be positive");
+      assertReady(shop, 1);
+
+      // A deletion leaves no key with its index, for which a guard waits.
+      kv.delete("config/shop/cart/max-items");
+      kv.delete("config/application/banner");
+      kv.put("elsewhere", "next");
+      long next = kv.get("elsewhere").orElseThrow().modifyIndex();
+      awaitPublished("\"Index\":" + (next - 1));
+    }
+  }
+
+  /// Waits until a passing instance has this text in the notes of a check.
+  private void awaitPublished(String text) {
+    HealthAndDiscoveryCases.await(
+        "a publication with " + text,
+        () ->
+            consul
+                .client()
+                .request("GET", "/v1/health/service/shop?passing", "")
+                .replace("\\\"", "\"")
+                .contains(text));
+  }
+
+  protected String state() {
+    return "consul-kv.state-directory=" + directory.resolve("state");
+  }
+}
