@@ -11,6 +11,11 @@ final class NativeImageHints implements RuntimeHintsRegistrar {
   /// Without a hint, a native image reports these classes as missing, although it has them.
   private static final List<String> LOOKED_UP_BY_NAME =
       List.of(
+          HealthGroups.BOOT_3,
+          HealthGroups.BOOT_4,
+          SpringCloudConsulProperties.CONFIG,
+          SpringCloudConsulProperties.CORE,
+          SpringCloudConsulProperties.DISCOVERY,
           "org.springframework.http.HttpStatusCode",
           "org.springframework.web.client.RestClient",
           "org.springframework.web.client.RestTemplate",

@@ -19,10 +19,9 @@ import org.springframework.util.ClassUtils;
 /// Consul that it disables is on the class path, it hands the work to this starter. Otherwise it
 /// can only mean the starter.
 final class SpringCloudConsulProperties {
-  private static final String CORE = "org.springframework.cloud.consul.ConsulProperties";
-  private static final String CONFIG =
-      "org.springframework.cloud.consul.config.ConsulConfigProperties";
-  private static final String DISCOVERY =
+  static final String CORE = "org.springframework.cloud.consul.ConsulProperties";
+  static final String CONFIG = "org.springframework.cloud.consul.config.ConsulConfigProperties";
+  static final String DISCOVERY =
       "org.springframework.cloud.consul.discovery.ConsulDiscoveryProperties";
 
   private static final String PUSHED = "changes are pushed at once. Remove it";
