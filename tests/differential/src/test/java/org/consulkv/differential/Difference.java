@@ -5,6 +5,7 @@ import java.util.Locale;
 /// The deliberate differences between the starter and Spring Cloud Consul. The guide lists them by
 /// their [#id], and [DifferenceTest] shows each one. Any other difference fails a test.
 enum Difference {
+  LOCAL_FILES,
   DOCUMENTS,
   FILES_WITH_HYPHEN,
   NO_FILES,

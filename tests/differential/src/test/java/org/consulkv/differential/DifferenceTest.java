@@ -74,6 +74,19 @@ class DifferenceTest {
 
   private Example example(Difference difference) throws IOException {
     return switch (difference) {
+      case LOCAL_FILES -> {
+        testbed.write(Map.of("config/application/probe/text", "key"));
+        Map<String, String> files =
+            Map.of(
+                "application.yml",
+                "spring.config.import: '" + Launch.IMPORT + "'",
+                "application-dev.yml",
+                "probe.text: file");
+        yield new Example(
+            text(new Launch(Map.of("spring.profiles.active", "dev"), Map.of(), files)),
+            "file",
+            "key");
+      }
       case DOCUMENTS ->
           new Example(
               text("yaml", "probe.text: a\n---\nspring.config.activate.on-profile: prod"),
@@ -82,9 +95,9 @@ class DifferenceTest {
       case FILES_WITH_HYPHEN -> {
         testbed.write(
             Map.of("config/shop.yml", "probe.text: a", "config/shop-dev.yml", "probe.text: b"));
-        yield new Example(text("files"), "a", "b");
+        yield new Example(text(importing("files")), "a", "b");
       }
-      case NO_FILES -> new Example(text("files"), ".*cannot be found", "unset");
+      case NO_FILES -> new Example(text(importing("files")), ".*cannot be found", "unset");
       case UTF8_PROPERTIES -> new Example(text("properties", "probe.text=ü日"), "ü\\?", "ü日");
       case YAML_DATES ->
           new Example(text("yaml", "probe.text: 2020-01-02"), ".*Jan.*2020", "2020-01-02");
@@ -140,14 +153,14 @@ class DifferenceTest {
 
   private Observation text(String format, String data) {
     testbed.write(Map.of(DATA, data));
-    return text(format);
+    return text(importing(format));
   }
 
   /// Observes the property `probe.text`, or the reason why the application does not start.
-  private Observation text(String format) {
+  private Observation text(Launch launch) {
     return stack -> {
       try {
-        return testbed.values(stack, importing(format)).getOrDefault("probe.text", "unset");
+        return testbed.values(stack, launch).getOrDefault("probe.text", "unset");
       } catch (IllegalStateException e) {
         return e.toString();
       }

@@ -12,6 +12,9 @@ record Launch(
     Map<String, String> arguments, Map<String, String> environment, Map<String, String> files) {
   static final String IMPORT = "<import>";
 
+  /// The name of a file that overrides all others, also those of profiles.
+  static final String OVERRIDING_FILE = "override/application.yml";
+
   Launch {
     arguments = new TreeMap<>(arguments);
     environment = new TreeMap<>(environment);

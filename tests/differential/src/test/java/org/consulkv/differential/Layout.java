@@ -10,6 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consulkv.differential.Document.Style;
 import org.consulkv.testkit.seed.Gen;
 
@@ -19,6 +21,7 @@ import org.consulkv.testkit.seed.Gen;
 /// Threading: confined to the thread of its test.
 final class Layout {
   private static final List<String> PROFILES = List.of("dev", "prod", "eu-west");
+  private static final Pattern IMPORT_LINE = Pattern.compile("spring\\.config\\.import: .*\n");
 
   /// Generated contents of the store.
   ///
@@ -65,6 +68,18 @@ final class Layout {
     return new Launch(arguments, environment, files);
   }
 
+  /// Returns the launch that must give Spring Cloud Consul the same values. Because of
+  /// [Difference#LOCAL_FILES], an import moves to a file that overrides those of the profiles.
+  Launch equivalentLaunch() {
+    Map<String, String> moved = new TreeMap<>(files);
+    Matcher importLine = IMPORT_LINE.matcher(files.getOrDefault("application.yml", ""));
+    if (mayDiffer && importLine.find()) {
+      moved.put(Launch.OVERRIDING_FILE, importLine.group());
+      moved.put("application.yml", importLine.replaceFirst(""));
+    }
+    return new Launch(arguments, environment, moved);
+  }
+
   private String defaultFolders() {
     String application = gen.oneOf("shop", "shop", "order_service", "shop.api");
     set("spring.application.name", application);
@@ -101,14 +116,16 @@ final class Layout {
 
   private void addLocalValues() {
     append("application.yml", Document.generate(gen).yaml(Style.generate(gen)));
-    if (gen.onceIn(4)) {
+    boolean mayOverride =
+        mayDiffer || !IMPORT_LINE.matcher(files.getOrDefault("application.yml", "")).find();
+    if (mayOverride && gen.onceIn(4)) {
       String condition = line("spring.config.activate.on-profile", gen.oneOf(PROFILES));
       append(
           "application.yml",
           "---\n" + condition + Document.generate(gen).yaml(Style.generate(gen)));
     }
     for (String profile : List.of("default", "dev", "prod", "eu-west")) {
-      if (gen.onceIn(2)) {
+      if (mayOverride && gen.onceIn(2)) {
         append("application-" + profile + ".yml", Document.generate(gen).yaml(Style.generate(gen)));
       }
     }

@@ -19,6 +19,7 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -94,7 +95,7 @@ public final class Probe implements Function<String, Map<String, String>>, AutoC
   /// Omits the auto-configuration of the web and of Actuator, which takes most of a start.
   static class CloudOnly extends AutoConfigurationImportSelector {
     @Override
-    protected AnnotationAttributes getAttributes(AnnotationMetadata metadata) {
+    protected @Nullable AnnotationAttributes getAttributes(AnnotationMetadata metadata) {
       return super.getAttributes(AnnotationMetadata.introspect(WebApplication.class));
     }
 
@@ -177,13 +178,18 @@ public final class Probe implements Function<String, Map<String, String>>, AutoC
     return values;
   }
 
+  /// Returns the canonical names of the settings, and all spellings that any source has.
   private Stream<String> propertyNames() {
-    return context.getEnvironment().getPropertySources().stream()
-        .flatMap(source ->
-            source instanceof EnumerablePropertySource<?> enumerable
-                ? Stream.of(enumerable.getPropertyNames())
-                : Stream.empty())
-        .filter(name -> name.startsWith("probe."));
+    Stream<String> canonical =
+        Stream.of(Settings.class.getRecordComponents())
+            .map(field -> "probe." + DataObjectPropertyName.toDashedForm(field.getName()));
+    Stream<String> listed =
+        context.getEnvironment().getPropertySources().stream()
+            .flatMap(source ->
+                source instanceof EnumerablePropertySource<?> enumerable
+                    ? Stream.of(enumerable.getPropertyNames())
+                    : Stream.empty());
+    return Stream.concat(canonical, listed).filter(name -> name.startsWith("probe."));
   }
 
   private List<ServiceInstance> balancedInstances() {

@@ -19,19 +19,22 @@ import org.junit.jupiter.api.io.TempDir;
 @ProcessTier
 @ConsulTest
 class SameValuesTest {
+  private static final String DISCOVERY_SWITCH = "spring.cloud.discovery.enabled";
+
   @SeededTest(runs = 200)
   void bindsWhatSpringCloudConsulBindsAndFollowsAPush(
       Gen gen, TestConsul consul, @TempDir Path directory) throws IOException {
     Testbed testbed = new Testbed(consul, directory);
     Layout layout = new Layout(gen);
-    Launch launch = layout.launch().with("spring.cloud.discovery.enabled", "false");
+    Launch launch = layout.launch().with(DISCOVERY_SWITCH, "false");
+    Launch equivalent = layout.equivalentLaunch().with(DISCOVERY_SWITCH, "false");
     Keys keys = layout.keys();
     Map<String, String> pushed = layout.keys().written();
     String input = launch + Launch.describe("key", keys.written());
 
     for (Stack.Pair pair : Stack.PAIRS) {
       testbed.write(keys.equivalent());
-      Map<String, String> expected = testbed.values(pair.springCloudConsul(), launch);
+      Map<String, String> expected = testbed.values(pair.springCloudConsul(), equivalent);
       testbed.write(keys.written());
       try (Application running = testbed.start(pair.starter(), launch)) {
         Testbed.assertSame(

@@ -49,7 +49,8 @@ final class Stack {
     name = (isStarter ? "the starter" : "Spring Cloud Consul") + " on Spring Boot " + boot;
     // Each stack's Logback would take over java.util.logging, which they all share.
     Pattern omitted =
-        Pattern.compile("logback|log4j|slf4j" + (isStarter ? "|consul|hibernate-validator" : ""));
+        Pattern.compile(
+            "logback|log4j|-to-slf4j" + (isStarter ? "|consul|hibernate-validator" : ""));
     List<URL> classPath = new ArrayList<>(List.of(locationOf(Stack.class)));
     if (isStarter) {
       classPath.add(locationOf(ConsulInstances.class));
@@ -58,8 +59,7 @@ final class Stack {
     String jars = Files.readString(Path.of("boot" + boot, "target", "classpath")).strip();
     for (String jar : jars.split(File.pathSeparator, -1)) {
       Path file = Path.of(jar);
-      String fileName = file.getFileName().toString();
-      if (fileName.startsWith("slf4j-api") || !omitted.matcher(fileName).find()) {
+      if (!omitted.matcher(file.getFileName().toString()).find()) {
         classPath.add(file.toUri().toURL());
       }
     }
@@ -81,11 +81,12 @@ final class Stack {
   /// @throws IllegalStateException if the application does not start
   Application start(Launch launch, URI agent, Path directory) throws IOException {
     Path folder = Files.createTempDirectory(directory, "config");
+    Path overriding = Files.createDirectory(folder.resolve(Launch.OVERRIDING_FILE).getParent());
     for (var file : withImport(launch.files(), agent).entrySet()) {
       Files.writeString(folder.resolve(file.getKey()), file.getValue());
     }
     Map<String, String> arguments = new TreeMap<>();
-    arguments.put("spring.config.location", folder.toUri().toString());
+    arguments.put("spring.config.location", folder.toUri() + "," + overriding.toUri());
     arguments.put("spring.cloud.consul.host", agent.getHost());
     arguments.put("spring.cloud.consul.port", String.valueOf(agent.getPort()));
     arguments.put("spring.main.banner-mode", "off");
