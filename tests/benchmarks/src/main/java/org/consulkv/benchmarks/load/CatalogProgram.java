@@ -1,5 +1,6 @@
 package org.consulkv.benchmarks.load;
 
+import org.consulkv.testkit.machine.FreePort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -42,7 +43,7 @@ final class CatalogProgram implements AutoCloseable {
   /// @param mode the setting with which it follows the catalog, in YAML
   static CatalogProgram traefik(ServerProcess server, String token, String mode)
       throws IOException {
-    int port = ServerProcess.freePort();
+    int port = FreePort.next();
     String configuration =
         String.format(
             Locale.ROOT,
@@ -71,7 +72,7 @@ final class CatalogProgram implements AutoCloseable {
   /// `prometheus` names the executable, because Debian's is built without `consul_sd_configs`.
   static CatalogProgram prometheus(ServerProcess server, String token, Path certificate)
       throws IOException {
-    int port = ServerProcess.freePort();
+    int port = FreePort.next();
     String configuration =
         String.format(
             Locale.ROOT,

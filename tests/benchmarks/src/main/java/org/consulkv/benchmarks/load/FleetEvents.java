@@ -1,5 +1,6 @@
 package org.consulkv.benchmarks.load;
 
+import org.consulkv.testkit.machine.FreePort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -158,7 +159,7 @@ public final class FleetEvents {
     long key = writeKey();
     fleet.start(
         agents,
-        ServerProcess.freePort(),
+        FreePort.next(),
         servers.all().stream().map(ServerProcess::lanPort).toList(),
         gossip(slowdown));
     awaitAgents("key", agent -> fleet.hasSeenKey(agent, key));

@@ -52,9 +52,6 @@ final class ServerProcess implements AutoCloseable {
       "acl": {"enabled": true, "default_policy": "deny", "tokens": {"master": "root", "default": "root"}},
       """;
 
-  /// The system would offer a port again until its agent has started.
-  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
-
   private final Path consul;
   private final List<String> arguments;
   private final Path folder;
@@ -86,29 +83,29 @@ final class ServerProcess implements AutoCloseable {
 
   /// A server that stores its data and syncs writes before it answers.
   static ServerProcess durable(Path consul) throws IOException {
-    return of(consul, DURABLE + "\"bootstrap_expect\": 1, ", freePort());
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, ", FreePort.next());
   }
 
   /// A durable server that accepts only the default number of connections from one address.
   static ServerProcess withDefaultLimits(Path consul) throws IOException {
-    return of(consul, DURABLE + "\"bootstrap_expect\": 1, \"limits\": {}, ", freePort());
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, \"limits\": {}, ", FreePort.next());
   }
 
   /// A durable server whose registrations are agentless.
   static ServerProcess agentless(Path consul) throws IOException {
     return of(
-        consul, DURABLE + "\"bootstrap_expect\": 1, " + AgentlessInstances.SETTING, freePort());
+        consul, DURABLE + "\"bootstrap_expect\": 1, " + AgentlessInstances.SETTING, FreePort.next());
   }
 
   /// A durable server that offers its metrics to Prometheus.
   static ServerProcess withPrometheus(Path consul) throws IOException {
     String telemetry = "\"telemetry\": {\"prometheus_retention_time\": \"1m\"}, ";
-    return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + telemetry, freePort());
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + telemetry, FreePort.next());
   }
 
   /// A durable server with access control.
   static ServerProcess secured(Path consul) throws IOException {
-    return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + ACL, freePort());
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + ACL, FreePort.next());
   }
 
   /// A server of a cluster on the loopback address.
@@ -144,7 +141,7 @@ final class ServerProcess implements AutoCloseable {
       throws IOException {
     String join = "\"retry_join\": [\"127.0.0.1:" + server.lanPort() + "\"], ";
     String name = settings.contains("\"node_name\"") ? "" : "\"node_name\": \"client\", ";
-    return of(consul, name + "\"data_dir\": \"DATA\", " + join + settings, freePort());
+    return of(consul, name + "\"data_dir\": \"DATA\", " + join + settings, FreePort.next());
   }
 
   /// An agent that logs the changes of members. It is the server if the two ports are equal.
@@ -157,18 +154,17 @@ final class ServerProcess implements AutoCloseable {
                 + serverLanPort
                 + "\"], ";
     String settings = role + "\"node_name\": \"n" + lanPort + "\", \"log_level\": \"info\", ";
-    // A starved agent binds late. By then, a connection may have taken an ephemeral port.
-    return of(consul, settings, lanPort, FreePort::next);
+    return of(consul, settings, lanPort);
   }
 
   /// A server of etcd from the `PATH`, which syncs writes like [#durable].
   static ServerProcess etcd() throws IOException {
-    return etcd(List.of(freePort()));
+    return etcd(List.of(FreePort.next()));
   }
 
   /// @param peerPorts of all members, its own first
   static ServerProcess etcd(List<Integer> peerPorts) throws IOException {
-    int port = freePort();
+    int port = FreePort.next();
     int peerPort = peerPorts.getFirst();
     List<String> arguments =
         List.of(
@@ -185,25 +181,17 @@ final class ServerProcess implements AutoCloseable {
   }
 
   static ServerProcess dev(Path consul) throws IOException {
-    return of(consul, "", freePort());
-  }
-
-  private static ServerProcess of(Path consul, String server, int lanPort) throws IOException {
-    return of(consul, server, lanPort, ServerProcess::freePort);
-  }
-
-  private interface Ports {
-    int next() throws IOException;
+    return of(consul, "", FreePort.next());
   }
 
   /// @param server settings that make it a server with a data directory; empty for `-dev`
-  private static ServerProcess of(Path consul, String server, int lanPort, Ports ports)
+  private static ServerProcess of(Path consul, String server, int lanPort)
       throws IOException {
     Path folder = Files.createTempDirectory("consul-benchmark");
-    int port = ports.next();
-    int dnsPort = ports.next();
-    int serverPort = ports.next();
-    int httpsPort = server.contains("\"cert_file\"") ? ports.next() : -1;
+    int port = FreePort.next();
+    int dnsPort = FreePort.next();
+    int serverPort = FreePort.next();
+    int httpsPort = server.contains("\"cert_file\"") ? FreePort.next() : -1;
     Path file = folder.resolve("agent.json");
     Files.writeString(
         file,
@@ -219,7 +207,7 @@ final class ServerProcess implements AutoCloseable {
             dnsPort,
             serverPort,
             lanPort,
-            ports.next(),
+            FreePort.next(),
             server.contains("\"limits\"")
                 ? ""
                 : ", \"limits\": {\"http_max_conns_per_client\": 15000,"
@@ -451,15 +439,5 @@ final class ServerProcess implements AutoCloseable {
   public void close() throws IOException {
     kill();
     FileTrees.delete(folder);
-  }
-
-  static int freePort() throws IOException {
-    while (true) {
-      try (ServerSocket socket = new ServerSocket(0)) {
-        if (ASSIGNED_PORTS.add(socket.getLocalPort())) {
-          return socket.getLocalPort();
-        }
-      }
-    }
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.benchmarks.load;
 
+import org.consulkv.testkit.machine.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
   static ThreeServers start(Path consul, String settings) throws IOException {
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
-      ports.add(ServerProcess.freePort());
+      ports.add(FreePort.next());
     }
     List<ServerProcess> started = new ArrayList<>();
     try {
@@ -70,8 +71,12 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     return result.followedBy("; " + (asked.raft("term") - term) + " elections");
   }
 
-  /// Waits until writes succeed through each server.
+  /// Waits until writes succeed through each server. It first waits until each one answers, so that
+  /// one that cannot start fails this with its log.
   void awaitWritable() throws IOException {
+    for (ServerProcess server : all) {
+      Client.awaitOk(server, Requests.get(server.isEtcd() ? "/version" : "/v1/status/leader"));
+    }
     for (ServerProcess server : all) {
       Client.awaitOk(server, server.put("bench/first").with(0));
     }
