@@ -270,6 +270,7 @@
                 <exclude>AdminServer*</exclude>
                 <exclude>ClientTest</exclude>
                 <exclude>OnlyStarter*</exclude>
+                <exclude>WithLibraries*</exclude>
                 <exclude>*Grpc*</exclude>
                 <exclude>**/*$*</exclude>
               </excludes>
@@ -332,6 +333,52 @@
                       <artifactId>*</artifactId>
                     </exclusion>
                   </exclusions>
+                </dependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+          <!-- With Jasypt and datasource-micrometer, which would change the environment and the beans of the other tests. -->
+          <execution>
+            <id>with-libraries</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>WithLibrariesTest</include>
+              </includes>
+              <classpathDependencyExcludes>
+                <exclude>org.springframework.cloud:spring-cloud-consul-*</exclude>
+                <exclude>org.springframework.cloud:spring-cloud-starter*</exclude>
+                <exclude>org.springframework.cloud:spring-cloud-gateway-*</exclude>
+                <exclude>org.springframework.cloud:spring-cloud-openfeign-*</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>com.github.ulisesbocchio</groupId>
+                  <artifactId>jasypt-spring-boot-starter</artifactId>
+                  <version>3.0.5</version>
+                </dependency>
+                <dependency>
+                  <groupId>net.ttddyy.observation</groupId>
+                  <artifactId>datasource-micrometer-spring-boot</artifactId>
+                  <version>1.2.0</version>
+                </dependency>
+                <dependency>
+                  <groupId>io.micrometer</groupId>
+                  <artifactId>micrometer-tracing</artifactId>
+                  <version>1.5.12</version>
+                </dependency>
+                <dependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-jdbc</artifactId>
+                  <version>3.5.16</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.h2database</groupId>
+                  <artifactId>h2</artifactId>
+                  <version>2.3.232</version>
                 </dependency>
               </additionalClasspathDependencies>
             </configuration>

@@ -1,6 +1,5 @@
 package org.consulkv.benchmarks.load;
 
-import org.consulkv.testkit.machine.FreePort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import org.consulkv.base.file.FileTrees;
+import org.consulkv.testkit.machine.FreePort;
 
 /// A real Traefik or Prometheus from the `PATH` that follows the whole catalog, with the settings
 /// of docs/guides/integrations.md. Its delay is measured with the service `probe`, whose only

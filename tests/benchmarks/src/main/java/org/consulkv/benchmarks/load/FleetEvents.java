@@ -1,6 +1,5 @@
 package org.consulkv.benchmarks.load;
 
-import org.consulkv.testkit.machine.FreePort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -25,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.consulkv.base.time.Durations;
 import org.consulkv.benchmarks.fleet.Fleet;
+import org.consulkv.testkit.machine.FreePort;
 
 /// Three servers and a [Fleet] of client agents go through a series of events. Reports for each the
 /// time until all agents see the truth, and what it has cost. No wait exceeds the event's limit.

@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -94,7 +92,9 @@ final class ServerProcess implements AutoCloseable {
   /// A durable server whose registrations are agentless.
   static ServerProcess agentless(Path consul) throws IOException {
     return of(
-        consul, DURABLE + "\"bootstrap_expect\": 1, " + AgentlessInstances.SETTING, FreePort.next());
+        consul,
+        DURABLE + "\"bootstrap_expect\": 1, " + AgentlessInstances.SETTING,
+        FreePort.next());
   }
 
   /// A durable server that offers its metrics to Prometheus.
@@ -185,8 +185,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// @param server settings that make it a server with a data directory; empty for `-dev`
-  private static ServerProcess of(Path consul, String server, int lanPort)
-      throws IOException {
+  private static ServerProcess of(Path consul, String server, int lanPort) throws IOException {
     Path folder = Files.createTempDirectory("consul-benchmark");
     int port = FreePort.next();
     int dnsPort = FreePort.next();

@@ -1,12 +1,12 @@
 package org.consulkv.benchmarks.load;
 
-import org.consulkv.testkit.machine.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.consulkv.benchmarks.load.Workload.Measurement;
+import org.consulkv.testkit.machine.FreePort;
 
 /// A cluster of three servers on the loopback address.
 ///
