@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Without a leader, it starts with the result of a stale read as its first `reset`. The stream
 /// itself is never stale, so no later `reset` can come from a server that is behind.
 ///
+/// If [Connections] has no connection that it may keep, it takes turns: it connects, reads what it
+/// has missed, and disconnects before it calls the listener. The agent starts a resumed stream with
+/// those changes, or else with a heartbeat.
+///
 /// Threading: one reader at a time; any thread may disconnect.
 ///
 /// @param <K> identifies an entry
@@ -30,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class ChangeStream<K, C> implements Watch {
   private static final Duration HEARTBEAT = Duration.ofSeconds(7);
   private static final Duration FAILOVER_HEARTBEAT = Duration.ofSeconds(5);
+
+  /// For how long a turn reads further groups. Nothing marks the last of the missed ones.
+  private static final Duration CATCH_UP = Duration.ofMillis(20);
 
   private final Reads reads;
   private final Transport transport;
@@ -42,12 +51,19 @@ final class ChangeStream<K, C> implements Watch {
   private final Function<Json, K> keyOf;
   private final UnaryOperator<Json> asEvent;
   private final Group<K, C> group;
+
+  /// The groups up to `lastId` that the listener has not got yet.
+  private final Queue<C> received = new ArrayDeque<>();
+
   private Failover.@Nullable Attempt source;
-  private volatile @Nullable ResponseLines connection;
+  private volatile @Nullable Connection connection;
   private volatile @Nullable Subscription task;
   private volatile boolean stale;
   private String lastId = "";
   private String token = "";
+
+  /// @param isTurn whether the lease is only for a short request
+  private record Connection(ResponseLines lines, Connections.Lease lease, boolean isTurn) {}
 
   private interface Group<K, C> {
     /// @param written the `put` events
@@ -119,8 +135,8 @@ final class ChangeStream<K, C> implements Watch {
     }
     task =
         reads
-            .watches()
-            .start(
+            .background()
+            .repeat(
                 "stream",
                 self -> {
                   C changes = next(transport.timeout());
@@ -148,6 +164,7 @@ final class ChangeStream<K, C> implements Watch {
     response.list(asEvent).forEach(event -> written.put(keyOf.apply(event), event));
     stale = true;
     lastId = "";
+    received.clear();
     reads.reportStale(target);
     return group.of(response.index(), true, written, Set.of());
   }
@@ -155,16 +172,17 @@ final class ChangeStream<K, C> implements Watch {
   /// Waits for the next group of changes; connects if necessary.
   private C next(Duration connectLimit) {
     try {
-      Optional<C> changes = Optional.empty();
-      while (changes.isEmpty()) {
-        ResponseLines lines = connection;
-        if (lines == null || !token.equals(transport.credentials().token())) {
-          lines = transport.call(connectLimit, this::connect);
+      while (received.isEmpty()) {
+        Connection open = connection;
+        if (open == null || !token.equals(transport.credentials().token())) {
+          open = transport.call(connectLimit, this::connect);
         }
-        changes = read(lines);
-        stale = false;
+        receive(open);
+        if (open.isTurn() && received.isEmpty()) {
+          transport.pause(open.lease().scheduleStreamTurn());
+        }
       }
-      return changes.get();
+      return received.remove();
     } catch (Throwable e) {
       stale = true;
       if (source != null && e instanceof ConsulException failure) {
@@ -176,17 +194,63 @@ final class ChangeStream<K, C> implements Watch {
     }
   }
 
-  private void disconnect() {
-    ResponseLines lines = connection;
-    connection = null;
-    if (lines != null) {
-      lines.cancel();
+  /// Reads a group or a heartbeat, or all groups of a turn.
+  private void receive(Connection open) {
+    try {
+      read(open.lines()).ifPresent(received::add);
+      stale = false;
+      if (open.isTurn()) {
+        catchUp(open.lines());
+        disconnect();
+      }
+    } catch (ConsulException e) {
+      if (!open.lease().isRevoked()) {
+        open.lease().failed(e);
+        throw e;
+      }
+      disconnect();
     }
   }
 
-  private ResponseLines connect(Failover.Attempt attempt) {
+  private void catchUp(ResponseLines lines) {
+    long startNanos = System.nanoTime();
+    Duration rest = CATCH_UP;
+    while (!received.isEmpty() && !rest.isNegative() && lines.awaitData(rest)) {
+      read(lines).ifPresent(received::add);
+      rest = Transport.rest(CATCH_UP, startNanos);
+    }
+  }
+
+  private void disconnect() {
+    Connection open = connection;
+    connection = null;
+    if (open != null) {
+      open.lines().cancel();
+      open.lease().close();
+    }
+  }
+
+  private Connection connect(Failover.Attempt attempt) {
     disconnect();
     token = transport.credentials().token();
+    Optional<Connections.Lease> held = transport.holdForStream(attempt);
+    Transport lane = task == null ? transport : transport.watching();
+    Connections.Lease lease = held.orElseGet(() -> lane.borrow(attempt.address(), attempt.share()));
+    Connection open = new Connection(new ResponseLines(), lease, held.isEmpty());
+    connection = open;
+    try {
+      request(attempt, open);
+    } catch (ConsulException e) {
+      lease.failed(e);
+      disconnect();
+      throw e;
+    }
+    held.ifPresent(it -> it.allowRevocation(open.lines()::abort));
+    source = attempt;
+    return open;
+  }
+
+  private void request(Failover.Attempt attempt, Connection open) {
     HttpRequest.Builder request =
         transport
             .request(attempt.address(), streamTarget + "&wait=" + Transport.format(heartbeat))
@@ -194,9 +258,10 @@ final class ChangeStream<K, C> implements Watch {
     if (!lastId.isEmpty()) {
       request.header("Last-Event-ID", lastId);
     }
-    var response = transport.exchange(request.build(), BodyHandlers.ofPublisher(), attempt.share());
-    ResponseLines lines = new ResponseLines();
-    connection = lines;
+    var response =
+        transport.exchange(
+            open.lease(), request.build(), BodyHandlers.ofPublisher(), attempt.share());
+    ResponseLines lines = open.lines();
     response.body().subscribe(lines);
     if (response.statusCode() != 200 && response.statusCode() != 404) {
       throw new ConsulException(
@@ -208,8 +273,6 @@ final class ChangeStream<K, C> implements Watch {
     if (!Transport.isStream(response.headers())) {
       throw ConsulException.unsupported("streams");
     }
-    source = attempt;
-    return lines;
   }
 
   /// Returns empty for a heartbeat between groups.

@@ -286,7 +286,7 @@ public final class ConsulClient implements AutoCloseable {
 
     /// Uses your HTTP client, with its own settings for TLS and proxies. It is not closed with this
     /// client. With several addresses, give it a `connectTimeout`, so that a write can skip a
-    /// machine that is down.
+    /// machine that is down. Watches cannot share HTTP/2 connections with it.
     public Builder httpClient(HttpClient http) {
       this.http = http;
       return this;
@@ -328,7 +328,14 @@ public final class ConsulClient implements AutoCloseable {
       HttpClients clients =
           http == null ? newHttpClients(agents, hosts, background) : new HttpClients(http);
       return new ConsulClient(
-          new Transport(agents, credentials, new TreeMap<>(scope), timeout, clients, hosts),
+          new Transport(
+              agents,
+              credentials,
+              new TreeMap<>(scope),
+              timeout,
+              clients,
+              hosts,
+              background::reportOnce),
           background,
           state);
     }
@@ -372,14 +379,12 @@ public final class ConsulClient implements AutoCloseable {
       }
       environment.proxies(agents, hosts).ifPresent(created::proxy);
       if (!usesTls()) {
-        return new HttpClients(created::build, List.of(), background::report);
+        return new HttpClients(created, () -> {}, List.of(), background::report);
       }
       AgentTls settings = tls.copy();
       return new HttpClients(
-          () -> {
-            settings.applyTo(created, environment, agents, hosts);
-            return created.build();
-          },
+          created,
+          () -> settings.applyTo(created, environment, agents, hosts),
           settings.places(environment),
           background::report);
     }

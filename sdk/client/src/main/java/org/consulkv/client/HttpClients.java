@@ -7,10 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Supplies the HTTP client for each request: a new one after the files for TLS have changed.
 ///
@@ -24,39 +27,68 @@ final class HttpClients implements AutoCloseable {
   /// A directory of authorities can have hundreds of files.
   private static final long LISTING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private final HttpClient.@Nullable Builder builder;
   private final Supplier<HttpClient> create;
   private final List<Path> places;
   private final Consumer<RuntimeException> onError;
-  private final boolean isOwner;
   private HttpClient current;
   private List<String> listing;
   private long listedNanos = System.nanoTime();
   private List<String> loaded;
   private String problem = "";
 
-  /// @param create reads the files, and throws an `IllegalArgumentException` if they are unusable
+  /// @param load applies the files to the builder, or throws an `IllegalArgumentException`
   /// @param places the files and directories that it reads
-  HttpClients(Supplier<HttpClient> create, List<Path> places, Consumer<RuntimeException> onError) {
-    this(create, places, onError, true);
+  HttpClients(
+      HttpClient.Builder builder,
+      Runnable load,
+      List<Path> places,
+      Consumer<RuntimeException> onError) {
+    this(
+        () -> {
+          load.run();
+          return builder.build();
+        },
+        builder,
+        places,
+        onError);
   }
 
   /// Supplies the application's own client, and does not stop it.
   HttpClients(HttpClient own) {
-    this(() -> own, List.of(), error -> {}, false);
+    this(() -> own, null, List.of(), error -> {});
   }
 
   private HttpClients(
       Supplier<HttpClient> create,
+      HttpClient.@Nullable Builder builder,
       List<Path> places,
-      Consumer<RuntimeException> onError,
-      boolean isOwner) {
+      Consumer<RuntimeException> onError) {
     this.create = create;
+    this.builder = builder;
     this.places = places;
     this.onError = onError;
-    this.isOwner = isOwner;
     listing = list(places);
     loaded = versions(places, listing);
     current = create.get();
+  }
+
+  /// False with the application's own client.
+  boolean isOwner() {
+    return builder != null;
+  }
+
+  /// Returns a further client with the settings of the last one, which the caller must [#stop].
+  /// Requires [#isOwner].
+  ///
+  /// @param admits decides on each new TLS connection of that client
+  synchronized HttpClient another(BooleanSupplier admits) {
+    HttpClient.Builder settings = Objects.requireNonNull(builder);
+    try {
+      return settings.sslContext(new GatedTlsContext(current.sslContext(), admits)).build();
+    } finally {
+      settings.sslContext(current.sslContext());
+    }
   }
 
   HttpClient get() {
@@ -121,12 +153,18 @@ final class HttpClients implements AutoCloseable {
     }
   }
 
-  /// Before Java 21, only the garbage collector stops an HTTP client.
   @Override
   public synchronized void close() {
-    if (isOwner && Runtime.version().feature() >= 21) {
+    if (isOwner()) {
+      stop(current);
+    }
+  }
+
+  /// Before Java 21, only the garbage collector stops an HTTP client.
+  static void stop(HttpClient client) {
+    if (Runtime.version().feature() >= 21) {
       try {
-        HttpClient.class.getMethod("shutdownNow").invoke(current);
+        HttpClient.class.getMethod("shutdownNow").invoke(client);
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot stop the HTTP client", e);
       }

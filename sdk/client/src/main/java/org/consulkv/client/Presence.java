@@ -1,10 +1,12 @@
 package org.consulkv.client;
 
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -59,9 +61,12 @@ final class Presence {
     List<Request> open = at(agent.address());
     boolean needed = open.stream().allMatch(Request::isSilent) || (agentless && isOvertaken());
     if (!unsupported && open.size() < MAX_REQUESTS && needed) {
-      Request request = new Request(agent, target, body);
-      requests.add(request);
-      request.awaitAnswer();
+      HttpRequest put =
+          agent
+              .request(agent.address(), Transport.withQuery(target, "presence"))
+              .PUT(BodyPublishers.ofByteArray(body))
+              .build();
+      agent.holdForPresence().ifPresent(lease -> open(agent.address(), lease, put));
     }
     List<Request> older = new ArrayList<>();
     for (Request request : agentless ? List.copyOf(requests) : at(agent.address())) {
@@ -72,6 +77,12 @@ final class Presence {
       }
       older.add(request);
     }
+  }
+
+  private void open(String address, Connections.Lease lease, HttpRequest put) {
+    Request request = new Request(address, lease, put);
+    requests.add(request);
+    request.awaitAnswer();
   }
 
   /// Whether the leader may have seen an older request after the newest one.
@@ -137,16 +148,14 @@ final class Presence {
     private volatile boolean accepted;
     private volatile boolean late;
 
-    Request(Transport agent, String target, byte[] body) {
-      address = agent.address();
-      response =
-          agent.sendAsync(
-              agent
-                  .request(address, Transport.withQuery(target, "presence"))
-                  .PUT(BodyPublishers.ofByteArray(body))
-                  .build(),
-              this::receive);
+    Request(String address, Connections.Lease lease, HttpRequest put) {
+      this.address = address;
+      response = lease.send(put, this::receive);
       response.whenComplete((done, error) -> {
+        if (!(error instanceof CancellationException)) {
+          lease.failed(new ConsulException(Kind.CONNECTION_LOST, "the presence has ended", error));
+        }
+        lease.close();
         answered.countDown();
         if (!unsupported) {
           wake.run();

@@ -68,7 +68,7 @@ final class QueryWatch<T> implements Watch {
   QueryWatch(Reads reads, String target, Function<Json, T> parse) {
     this.isReplicated = !target.startsWith("/v1/agent/");
     this.reads = isReplicated ? reads : reads.withoutState();
-    this.transport = reads.transport();
+    this.transport = reads.transport().watching();
     this.target = target;
     this.parse = parse;
     this.token = transport.credentials().token();
@@ -78,7 +78,7 @@ final class QueryWatch<T> implements Watch {
         .ifPresent(this::accept);
     savedValue = state == null ? null : value();
     try {
-      stale = !(isReplicated ? readFirst() : acceptCurrent(transport.get(target)));
+      stale = !(isReplicated ? readFirst() : acceptCurrent(reads.transport().get(target)));
       if (stale) {
         reads.reportStale(target);
       }
@@ -98,7 +98,9 @@ final class QueryWatch<T> implements Watch {
     Runnable delivery = deliveryTo(listener);
     delivery.run();
     task =
-        reads.watches().start("watch", self -> step(self, delivery, () -> {}), () -> closed = true);
+        reads
+            .background()
+            .repeat("watch", self -> step(self, delivery, () -> {}), () -> closed = true);
     return this;
   }
 
@@ -112,8 +114,8 @@ final class QueryWatch<T> implements Watch {
     CountDownLatch attempted = new CountDownLatch(1);
     task =
         reads
-            .watches()
-            .start(
+            .background()
+            .repeat(
                 "watch", self -> step(self, delivery, attempted::countDown), () -> closed = true);
     try {
       attempted.await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
@@ -165,7 +167,9 @@ final class QueryWatch<T> implements Watch {
     String ordinary = reads.consistency().apply(target);
     return reads.first(
         target,
-        limit -> acceptCurrent(transport.sendRepeatable("GET", ordinary, Transport.NO_BODY, limit)),
+        limit ->
+            acceptCurrent(
+                reads.transport().sendRepeatable("GET", ordinary, Transport.NO_BODY, limit)),
         response -> {
           acceptUnlessOlder(response);
           return false;

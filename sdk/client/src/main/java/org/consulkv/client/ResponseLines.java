@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -55,15 +56,32 @@ final class ResponseLines implements Flow.Subscriber<List<ByteBuffer>> {
     subscription.thenAccept(Flow.Subscription::cancel);
   }
 
+  /// Cancels the response, and makes the reader fail. Any thread may call it.
+  void abort() {
+    cancel();
+    onError(new CancellationException());
+  }
+
+  /// Waits until there is unread data, and returns false if there is none within the time.
+  boolean awaitData(Duration timeout) {
+    return unread.stream().anyMatch(ByteBuffer::hasRemaining) || tryReceive(timeout);
+  }
+
   private void receive(Duration timeout) {
+    if (!tryReceive(timeout)) {
+      throw new ConsulException(
+          Kind.TIMEOUT, "the stream had no heartbeat for " + Transport.format(timeout), null);
+    }
+  }
+
+  private boolean tryReceive(Duration timeout) {
     subscription.thenAccept(source -> source.request(1));
     try {
       Runnable signal = signals.poll(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-      if (signal == null) {
-        throw new ConsulException(
-            Kind.TIMEOUT, "the stream had no heartbeat for " + Transport.format(timeout), null);
+      if (signal != null) {
+        signal.run();
       }
-      signal.run();
+      return signal != null;
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the stream", e);
     }

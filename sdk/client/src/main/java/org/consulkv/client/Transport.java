@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.consulkv.client.Connections.Lane;
+import org.consulkv.client.Connections.Lease;
 import org.consulkv.client.ConsulException.Kind;
 
 /// Sends requests to the agents. Its variants, such as [#firstAgent], share its connections and are
@@ -42,6 +47,9 @@ final class Transport implements AutoCloseable {
   /// These routes use status 429 for their result.
   private static final Pattern HEALTH_ROUTE =
       Pattern.compile("/v1/(agent|operator/autopilot)/health.*");
+
+  /// Every agent refuses a `GET` of this path at once, without asking a server.
+  private static final String PROBE = "/v1/kv-renew/probe";
 
   private static final long RECENT_CONTACT_MILLIS = 1000;
   private static final Duration RETRY_PAUSE = Duration.ofMillis(70);
@@ -60,7 +68,12 @@ final class Transport implements AutoCloseable {
   private final Map<String, String> headers;
 
   private final Duration timeout;
+  private final Lane lane;
   private final HttpClients http;
+
+  /// By the address of the agent.
+  private final Map<String, Connections> connections;
+
   private final HostNames hosts;
   private final Set<Runnable> cancellations;
   private final CountDownLatch closed;
@@ -78,7 +91,8 @@ final class Transport implements AutoCloseable {
       Map<String, String> scope,
       Duration timeout,
       HttpClients http,
-      HostNames hosts) {
+      HostNames hosts,
+      Consumer<RuntimeException> onWarning) {
     this.closed = new CountDownLatch(1);
     this.failover =
         new Failover(
@@ -94,12 +108,16 @@ final class Transport implements AutoCloseable {
     this.headers = Map.of();
     this.timeout = timeout;
     this.hosts = hosts;
+    this.lane = Lane.CALL;
     this.http = http;
+    this.connections =
+        failover.addresses().stream()
+            .collect(Collectors.toMap(it -> it, it -> new Connections(it, http, onWarning)));
     this.cancellations = ConcurrentHashMap.newKeySet();
   }
 
   private Transport(Transport base, Failover failover, String extension, Duration timeout) {
-    this(base, failover, extension, timeout, base.headers);
+    this(base, failover, extension, timeout, base.headers, base.lane);
   }
 
   private Transport(
@@ -107,7 +125,9 @@ final class Transport implements AutoCloseable {
       Failover failover,
       String extension,
       Duration timeout,
-      Map<String, String> headers) {
+      Map<String, String> headers,
+      Lane lane) {
+    this.lane = lane;
     this.headers = headers;
     this.failover = failover;
     this.extension = extension;
@@ -116,6 +136,7 @@ final class Transport implements AutoCloseable {
     this.timeout = timeout;
     this.hosts = base.hosts;
     this.http = base.http;
+    this.connections = base.connections;
     this.cancellations = base.cancellations;
     this.closed = base.closed;
   }
@@ -246,14 +267,20 @@ final class Transport implements AutoCloseable {
     return new Transport(this, failover, feature, timeout);
   }
 
-  /// Returns a variant for renewals, heartbeats and releases, whose retries need no budget.
+  /// Returns a variant for renewals, heartbeats and releases, whose retries need no budget. They
+  /// wait for no other requests.
   Transport vital() {
-    return new Transport(this, failover.vital(), extension, timeout);
+    return new Transport(this, failover.vital(), extension, timeout, headers, Lane.VITAL);
+  }
+
+  /// Returns a variant for the background reads of watches, which delay no other requests.
+  Transport watching() {
+    return new Transport(this, failover, extension, timeout, headers, Lane.WATCH);
   }
 
   /// Returns a variant whose requests have these headers.
   Transport withHeaders(Map<String, String> others) {
-    return new Transport(this, failover, extension, timeout, others);
+    return new Transport(this, failover, extension, timeout, others, lane);
   }
 
   /// Returns a variant without failover, for requests that would mean something else to another
@@ -361,9 +388,29 @@ final class Transport implements AutoCloseable {
         });
   }
 
-  /// Repeats a request that was denied while its token was being replaced. It had no effect.
   private Response sendTo(
       String address, String method, String target, byte[] body, Duration limit) {
+    long startNanos = System.nanoTime();
+    try (Lease lease = borrow(address, limit)) {
+      return sendTo(
+          address,
+          method,
+          target,
+          body,
+          rest(limit, startNanos),
+          request ->
+              exchange(lease, request, BodyHandlers.ofByteArray(), limit, startNanos, false));
+    }
+  }
+
+  /// Repeats a request that was denied while its token was being replaced. It had no effect.
+  private Response sendTo(
+      String address,
+      String method,
+      String target,
+      byte[] body,
+      Duration limit,
+      Function<HttpRequest, HttpResponse<byte[]>> exchange) {
     long startNanos = System.nanoTime();
     HttpRequest request;
     Response response;
@@ -372,8 +419,7 @@ final class Transport implements AutoCloseable {
           request(address, target, rest(limit, startNanos))
               .method(method, BodyPublishers.ofByteArray(body))
               .build();
-      response =
-          new Response(address, exchange(request, BodyHandlers.ofByteArray(), limit, startNanos));
+      response = new Response(address, exchange.apply(request));
     } while (response.status() == 403 && credentials.hasNewerTokenThan(request));
     if (response.status() >= 500
         || (response.status() == 429 && !HEALTH_ROUTE.matcher(target).matches())) {
@@ -389,19 +435,91 @@ final class Transport implements AutoCloseable {
 
   /// @param refusalLimit for how long to wait out refusals
   Response await(String target, long index, Duration wait, Duration limit, Duration refusalLimit) {
-    String blocking = withQuery(target, "index=" + Math.max(1, index) + "&wait=" + format(wait));
     return call(
         limit,
         refusalLimit,
         attempt ->
             attempt.isFirst()
-                ? sendTo(
+                ? awaitAt(
                     attempt.address(),
-                    "GET",
-                    blocking,
-                    NO_BODY,
+                    target,
+                    Math.max(1, index),
+                    wait,
                     attempt.shareAfter(withJitter(wait)))
                 : sendTo(attempt.address(), "GET", target, NO_BODY, attempt.share()));
+  }
+
+  /// Reads once in each turn until there is a connection for the blocking query.
+  private Response awaitAt(
+      String address, String target, long index, Duration wait, Duration limit) {
+    long startNanos = System.nanoTime();
+    Transport reader = lane == Lane.VITAL ? this : watching();
+    while (true) {
+      Duration turn = Collections.min(List.of(Connections.TURN, rest(wait, startNanos)));
+      Optional<Lease> held = connections(address).hold(probe(address), turn, true);
+      if (held.isPresent()) {
+        Duration left = Collections.max(List.of(rest(wait, startNanos), Duration.ofMillis(1)));
+        String blocking = withQuery(target, "index=" + index + "&wait=" + format(left));
+        return block(held.get(), address, blocking, limit, startNanos)
+            .orElseGet(
+                () -> reader.sendTo(address, "GET", target, NO_BODY, rest(limit, startNanos)));
+      }
+      Response response = reader.sendTo(address, "GET", target, NO_BODY, rest(limit, startNanos));
+      if (response.index() != index || rest(wait, startNanos).isNegative()) {
+        return response;
+      }
+    }
+  }
+
+  /// Sends a blocking query, and closes its lease.
+  ///
+  /// @return empty if it has lost its connection although the agent may be healthy: to presence, or
+  ///   because a proxy has closed a shared one
+  private Optional<Response> block(
+      Lease lease, String address, String query, Duration limit, long startNanos) {
+    try (lease) {
+      return Optional.of(
+          sendTo(
+              address,
+              "GET",
+              query,
+              NO_BODY,
+              rest(limit, startNanos),
+              it -> exchange(lease, it, BodyHandlers.ofByteArray(), limit, startNanos, true)));
+    } catch (ConsulException e) {
+      lease.failed(e);
+      if (e.kind() == Kind.CONNECTION_LOST && (lease.isRevoked() || lease.isShared())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /// Returns a lease for a short request.
+  Lease borrow(String address, Duration limit) {
+    requireOpen();
+    return connections(address).borrow(lane, limit);
+  }
+
+  /// Returns a lease for a stream; empty if it has to take turns.
+  Optional<Lease> holdForStream(Failover.Attempt attempt) {
+    Duration limit = Collections.min(List.of(Connections.TURN, attempt.share().dividedBy(2)));
+    return connections(attempt.address()).hold(probe(attempt.address()), limit, false);
+  }
+
+  /// Returns a lease for a presence request to the current agent; empty if there is none.
+  Optional<Lease> holdForPresence() {
+    requireOpen();
+    String address = address();
+    return connections(address).holdForPresence(probe(address));
+  }
+
+  private Connections connections(String address) {
+    return Objects.requireNonNull(connections.get(address));
+  }
+
+  private HttpRequest probe(String address) {
+    return request(address, PROBE).build();
   }
 
   /// The agent adds up to a sixteenth to the wait.
@@ -410,7 +528,8 @@ final class Transport implements AutoCloseable {
   }
 
   /// Uses HTTP/1.1, also with the caller's own client: a request that times out then closes its
-  /// connection. With HTTP/2, the retry would use the same connection, which may be dead.
+  /// connection. With HTTP/2, the retry would use the same connection, which may be dead. Only
+  /// [SharedConnections] changes the version.
   HttpRequest.Builder request(String address, String target) {
     return request(address, target, timeout);
   }
@@ -430,30 +549,33 @@ final class Transport implements AutoCloseable {
     return credentials.addTo(request);
   }
 
-  /// Sends a request without a timeout. The caller must cancel it.
-  <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-    requireOpen();
-    return http.get().sendAsync(request, handler);
-  }
-
   static boolean isStream(HttpHeaders headers) {
     return headers.firstValue("Content-Type").orElse("").startsWith(NDJSON);
   }
 
-  <T> HttpResponse<T> exchange(HttpRequest request, BodyHandler<T> handler, Duration limit) {
-    return exchange(request, handler, limit, System.nanoTime());
+  <T> HttpResponse<T> exchange(
+      Lease lease, HttpRequest request, BodyHandler<T> handler, Duration limit) {
+    return exchange(lease, request, handler, limit, System.nanoTime(), false);
   }
 
   private <T> HttpResponse<T> exchange(
-      HttpRequest request, BodyHandler<T> handler, Duration limit, long startNanos) {
+      Lease lease,
+      HttpRequest request,
+      BodyHandler<T> handler,
+      Duration limit,
+      long startNanos,
+      boolean isRevocable) {
     requireOpen();
     if (Thread.currentThread().isInterrupted()) {
       throw ConsulException.interrupted(describe(request), new InterruptedException());
     }
     // The timeout of a request would not cover the body of its response.
-    CompletableFuture<HttpResponse<T>> response = http.get().sendAsync(request, handler);
+    CompletableFuture<HttpResponse<T>> response = lease.send(request, handler);
     Runnable cancel = () -> response.cancel(true);
     cancellations.add(cancel);
+    if (isRevocable) {
+      lease.allowRevocation(cancel);
+    }
     try {
       requireOpen();
       return response.get(
@@ -483,8 +605,7 @@ final class Transport implements AutoCloseable {
   /// method of this request, Consul its path. The answer is not cached, because a migration can put
   /// Consul at the same address.
   private void requireExtension(Failover.Attempt attempt) {
-    Response probe =
-        sendTo(attempt.address(), "GET", "/v1/kv-renew/probe", NO_BODY, attempt.share());
+    Response probe = sendTo(attempt.address(), "GET", PROBE, NO_BODY, attempt.share());
     if (probe.status() == 404 || probe.status() < 400) {
       throw ConsulException.unsupported(extension);
     }
@@ -503,6 +624,7 @@ final class Transport implements AutoCloseable {
   public void close() {
     closed.countDown();
     cancellations.forEach(Runnable::run);
+    connections.values().forEach(Connections::close);
     http.close();
   }
 

@@ -7,23 +7,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.client.ConsulException.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// The watches and streams of a client. Each holds a connection, and the agent's limit for those is
-/// shared by all processes on the machine. So this class shares the watches of balancers, suspends
-/// unused ones, and warns of too many.
+/// The watches of the balancers of a client. [Connections] are limited, so balancers of one service
+/// share a watch, and an unused one is suspended.
 ///
 /// Threading: thread-safe; its lock guards only the start of the task that suspends watches.
 final class Watches {
-  /// Half of the agent's default limit.
-  private static final int MANY = 100;
-
   private final Background background;
-  private final AtomicInteger running = new AtomicInteger();
 
   /// Callers wait for the first read of another one, so that they open one connection. A watch that
   /// runs is reachable from its task, and a suspended one from its leases.
@@ -50,27 +43,6 @@ final class Watches {
 
   Watches(Background background) {
     this.background = background;
-  }
-
-  /// Like [Background#repeat], for a task that holds a connection.
-  Subscription start(String name, Consumer<Background.Task> step, Runnable cleanup) {
-    if (running.incrementAndGet() == MANY) {
-      background.reportOnce(
-          new ConsulException(
-              Kind.REFUSED,
-              "this client has "
-                  + MANY
-                  + " watches, and each holds a connection"
-                  + ConsulException.CONNECTION_LIMIT,
-              null));
-    }
-    return background.repeat(
-        name,
-        step,
-        () -> {
-          running.decrementAndGet();
-          cleanup.run();
-        });
   }
 
   private SharedWatch.Lease lease(Source source, Function<SharedWatch, SharedWatch.Lease> lease) {

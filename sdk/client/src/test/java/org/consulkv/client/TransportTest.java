@@ -25,7 +25,8 @@ class TransportTest {
             Map.of(),
             Duration.ofSeconds(1),
             new HttpClients(HttpClient.newHttpClient()),
-            new HostNames())) {
+            new HostNames(),
+            warning -> {})) {
       assertThat(transport.request(address.toString(), "/v1/kv/a").build().version())
           .contains(HttpClient.Version.HTTP_1_1);
     }

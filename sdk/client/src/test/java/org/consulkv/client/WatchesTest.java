@@ -12,7 +12,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,17 +89,16 @@ class WatchesTest {
   }
 
   @Test
-  void manyWatchesCauseOneWarningThatNamesTheLimit() {
-    List<Watch> watches = new ArrayList<>();
-    IntStream.range(0, 99).forEach(i -> watches.add(services.balancer("web" + i)));
-    watches.remove(0).close();
-    watches.add(services.balancer("db"));
+  void watchesBeyondTheLimitSeeChangesAndCauseOneWarning() throws InterruptedException {
+    List<LoadBalancer> all =
+        IntStream.range(0, 150).mapToObj(i -> services.balancer("web" + i)).toList();
+    assertThat(errors.take()).hasMessageContaining("in rotation");
+
+    agent.list(2);
+
+    Await.until(() -> all.stream().allMatch(it -> it.instances().get(0).port() == 2));
+    assertThat(agent.mostConnections()).isLessThanOrEqualTo(100);
     assertThat(errors).isEmpty();
-
-    watches.add(services.watch("web", instances -> {}));
-    watches.add(services.balancer("cache"));
-
-    assertThat(errors).singleElement().asString().contains("limits.http_max_conns_per_client");
   }
 
   @Test

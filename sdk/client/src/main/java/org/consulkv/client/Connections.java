@@ -1,0 +1,232 @@
+package org.consulkv.client;
+
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.consulkv.client.ConsulException.Kind;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the connections of a client to one agent below 100. The agent accepts 200 from all
+/// processes of a machine.
+///
+/// Every request needs a [Lease]. The JDK opens a connection only if none is idle, so the limit for
+/// leases also limits its pool.
+///
+/// - **Short requests** use HTTP/1.1, where a timeout closes a connection that may be dead. Each
+///   [Lane] has connections of its own, so it waits for no other lane. It also uses common ones
+///   while those are free.
+/// - **Blocking queries and streams** use [SharedConnections] if possible, and otherwise a common
+///   connection. Blocking queries queue for those. A watch without one reads once in each [#TURN]
+///   with a short request, which bounds its delay however long the others keep theirs.
+/// - **Presence** takes a common connection, if necessary from a watch.
+///
+/// The sum is 60 common connections, 28 of the lanes, and 10 shared ones.
+///
+/// Threading: thread-safe.
+final class Connections implements AutoCloseable {
+  /// The time between the reads of a watch that has no connection.
+  static final Duration TURN = Duration.ofSeconds(1);
+
+  private static final int COMMON = 60;
+
+  /// Each turn of a stream closes a connection, whose port stays in use for a minute.
+  private static final Duration BETWEEN_STREAM_TURNS = Duration.ofMillis(4);
+
+  /// The kinds of short requests.
+  enum Lane {
+    /// The background reads of watches.
+    WATCH(8),
+    /// The calls of the application.
+    CALL(12),
+    /// Heartbeats, renewals, releases, and the reads of lock holders.
+    VITAL(8);
+
+    private final int connections;
+
+    Lane(int connections) {
+      this.connections = connections;
+    }
+  }
+
+  private final String address;
+  private final HttpClients http;
+  private final SharedConnections shared;
+  private final Consumer<RuntimeException> onWarning;
+  private final Semaphore common = new Semaphore(COMMON, true);
+  private final Map<Lane, Semaphore> lanes = new EnumMap<>(Lane.class);
+
+  /// The leases of common connections that presence may take, the oldest first.
+  private final Queue<Lease> revocable = new ConcurrentLinkedQueue<>();
+
+  private final AtomicLong lastStreamTurnNanos = new AtomicLong(System.nanoTime());
+
+  /// @param onWarning must drop repetitions
+  Connections(String address, HttpClients http, Consumer<RuntimeException> onWarning) {
+    this.address = address;
+    this.http = http;
+    this.onWarning = onWarning;
+    shared = new SharedConnections(http);
+    for (Lane lane : Lane.values()) {
+      lanes.put(lane, new Semaphore(lane.connections, true));
+    }
+  }
+
+  /// Returns a lease for a short request.
+  ///
+  /// @throws ConsulException of the kind `UNREACHABLE` if none is free within the time
+  Lease borrow(Lane lane, Duration limit) {
+    Semaphore own = Objects.requireNonNull(lanes.get(lane));
+    return acquire(own, Duration.ZERO)
+        .or(() -> acquire(common, Duration.ZERO))
+        .or(() -> acquire(own, limit))
+        .orElseThrow(() ->
+            new ConsulException(
+                Kind.UNREACHABLE, "timed out waiting for a free connection to " + address, null));
+  }
+
+  /// Returns a lease for a blocking query or a stream; empty if there is none within the time.
+  ///
+  /// @param probe see [SharedConnections#open]
+  /// @param queues false to wait only while a shared connection is being opened
+  Optional<Lease> hold(HttpRequest probe, Duration limit, boolean queues) {
+    long startNanos = System.nanoTime();
+    Optional<Lease> stream = share(probe, limit);
+    if (stream.isPresent() || shared.isProbing()) {
+      return stream;
+    }
+    Optional<Lease> lease =
+        acquire(common, queues ? Transport.rest(limit, startNanos) : Duration.ZERO);
+    if (lease.isEmpty()) {
+      warn("further watches of this client share connections in rotation, and read once a second");
+    }
+    return lease;
+  }
+
+  /// Returns a lease for a presence request; empty if other presence requests have them all.
+  ///
+  /// @param probe see [SharedConnections#open]
+  Optional<Lease> holdForPresence(HttpRequest probe) {
+    if (common.tryAcquire() || revokeOldest()) {
+      return Optional.of(new Lease(common, null));
+    }
+    Optional<Lease> stream = share(probe, TURN);
+    if (stream.isEmpty()) {
+      warn("further instances of this client have no presence, and fail only by their TTL");
+    }
+    return stream;
+  }
+
+  /// Returns true if the caller now has the permit of a watch.
+  private boolean revokeOldest() {
+    for (Lease lease = revocable.poll(); lease != null; lease = revocable.poll()) {
+      if (lease.ended.compareAndSet(false, true)) {
+        lease.revoked = true;
+        lease.cancel.run();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Optional<Lease> share(HttpRequest probe, Duration limit) {
+    return shared.open(probe, limit).map(connection -> new Lease(null, connection));
+  }
+
+  private Optional<Lease> acquire(Semaphore permits, Duration limit) {
+    try {
+      return permits.tryAcquire(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
+          ? Optional.of(new Lease(permits, null))
+          : Optional.empty();
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the wait for a connection to " + address, e);
+    }
+  }
+
+  private void warn(String consequence) {
+    String message = "all " + COMMON + " connections for long requests are in use: " + consequence;
+    onWarning.accept(
+        new ConsulException(
+            Kind.REFUSED, message + "; use HTTPS, where they share HTTP/2 connections", null));
+  }
+
+  @Override
+  public void close() {
+    shared.close();
+  }
+
+  /// The right to have one request open. Close it after the request has ended.
+  final class Lease implements AutoCloseable {
+    private final @Nullable Semaphore permits;
+    private final SharedConnections.@Nullable Connection connection;
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile Runnable cancel = () -> {};
+    private volatile boolean revoked;
+
+    /// Exactly one argument is null.
+    private Lease(@Nullable Semaphore permits, SharedConnections.@Nullable Connection connection) {
+      this.permits = permits;
+      this.connection = connection;
+    }
+
+    <T> CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler) {
+      return connection == null
+          ? http.get().sendAsync(request, handler)
+          : connection.send(request, handler);
+    }
+
+    /// Lets presence take the connection of a watch, by an action that ends its request.
+    void allowRevocation(Runnable cancelRequest) {
+      if (connection == null) {
+        cancel = cancelRequest;
+        revocable.add(this);
+      }
+    }
+
+    /// Schedules the next turn of a stream, and returns the time until then.
+    Duration scheduleStreamTurn() {
+      long nowNanos = System.nanoTime();
+      long turnNanos =
+          lastStreamTurnNanos.updateAndGet(last ->
+              nowNanos
+                  + Math.max(TURN.toNanos(), last - nowNanos + BETWEEN_STREAM_TURNS.toNanos()));
+      return Duration.ofNanos(turnNanos - nowNanos);
+    }
+
+    boolean isRevoked() {
+      return revoked;
+    }
+
+    boolean isShared() {
+      return connection != null;
+    }
+
+    /// Records that the request has failed.
+    void failed(ConsulException error) {
+      if (connection != null) {
+        connection.failed(error);
+      }
+    }
+
+    @Override
+    public void close() {
+      revocable.remove(this);
+      if (ended.compareAndSet(false, true)) {
+        Optional.ofNullable(permits).ifPresent(Semaphore::release);
+        Optional.ofNullable(connection).ifPresent(SharedConnections.Connection::release);
+      }
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package org.consulkv.client;
+
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// The HTTP/2 connections to one agent, which long requests share.
+///
+/// The JDK's client keeps one such connection, and gives no access to it. It does not reveal the
+/// server's limit for streams, and fails beyond it. It never notices a half-open connection. While
+/// it has no connection, as after GOAWAY, each request opens its own. So each [Connection] here is
+/// an HTTP client with a fixed number of streams. Only a probe may open its connection, and it gets
+/// requests only after that has succeeded:
+///
+/// - `UNKNOWN` to `PROBING`: a request needs the connection. It and others wait for the probe.
+/// - `PROBING` to `OPEN`: the probe got a response over HTTP/2.
+/// - `PROBING` to `UNKNOWN`: the probe has failed. No probe starts for a second.
+/// - `OPEN` to `UNKNOWN`: a request has failed, or the connection was idle and may be closed.
+/// - To `RETIRED`: the probe of a connection that was open has timed out, the server speaks only
+///   HTTP/1.1, or the files for TLS have changed. Its client stops after its last request.
+///
+/// Threading: guarded by its own lock, also the state of each connection.
+@SuppressWarnings("FutureReturnValueIgnored") // the callbacks do not throw
+final class SharedConnections implements AutoCloseable {
+  private static final int MAX_CONNECTIONS = 10;
+
+  /// HAProxy allows 100, nginx 128, Consul 250 and consul-kv 1,000. A cancelled stream counts until
+  /// the server has seen its reset.
+  private static final int MAX_STREAMS = 90;
+
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(10);
+
+  /// Shorter than the idle timeouts of servers, and longer than the gap between blocking queries.
+  private static final Duration MAX_IDLE = Duration.ofSeconds(2);
+
+  private enum State {
+    UNKNOWN,
+    PROBING,
+    OPEN,
+    RETIRED
+  }
+
+  private final HttpClients http;
+  private final List<Connection> connections = new ArrayList<>();
+
+  /// The client for short requests, which is replaced when the files for TLS change.
+  private @Nullable HttpClient origin;
+
+  private long nextProbeNanos = System.nanoTime();
+
+  /// The agent then counts each stream without a token as a connection.
+  private boolean deniesByDefault;
+
+  private boolean closed;
+
+  SharedConnections(HttpClients http) {
+    this.http = http;
+  }
+
+  /// Reserves a stream, which the caller must [release][Connection#release].
+  ///
+  /// @param probe a request that the agent answers at once, with the caller's credentials
+  /// @param limit for how long to wait for a probe
+  /// @return empty if HTTP/2 cannot be used now
+  Optional<Connection> open(HttpRequest probe, Duration limit) {
+    if (!probe.uri().getScheme().equals("https") || !http.isOwner()) {
+      return Optional.empty();
+    }
+    try {
+      return open(http.get(), probe, limit);
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the wait for an HTTP/2 connection", e);
+    }
+  }
+
+  private synchronized Optional<Connection> open(
+      HttpClient current, HttpRequest probe, Duration limit) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    if (!current.equals(origin)) {
+      origin = current;
+      List.copyOf(connections).forEach(Connection::retire);
+    }
+    connections.forEach(Connection::expireIfIdle);
+    boolean isAnonymous = probe.headers().firstValue("X-Consul-Token").isEmpty();
+    while (!closed && !(isAnonymous && deniesByDefault)) {
+      Optional<Connection> ready = withRoom(State.OPEN);
+      if (ready.isPresent()) {
+        ready.get().streams++;
+        return ready;
+      }
+      Duration rest = Transport.rest(limit, startNanos);
+      if (isProbing() && !rest.isNegative()) {
+        TimeUnit.NANOSECONDS.timedWait(this, rest.toNanos());
+      } else if (isProbing() || !startProbe(probe)) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  synchronized boolean isProbing() {
+    return connections.stream().anyMatch(connection -> connection.state == State.PROBING);
+  }
+
+  /// Returns false during a pause, and if all connections are full.
+  private boolean startProbe(HttpRequest probe) {
+    if (System.nanoTime() - nextProbeNanos < 0) {
+      return false;
+    }
+    if (withRoom(State.UNKNOWN).isEmpty() && connections.size() < MAX_CONNECTIONS) {
+      connections.add(new Connection());
+    }
+    Optional<Connection> unknown = withRoom(State.UNKNOWN);
+    unknown.ifPresent(connection -> connection.probe(probe));
+    return unknown.isPresent();
+  }
+
+  private Optional<Connection> withRoom(State state) {
+    return connections.stream()
+        .filter(connection -> connection.state == state && connection.streams < MAX_STREAMS)
+        .findFirst();
+  }
+
+  private void pauseProbes(Duration time) {
+    nextProbeNanos = System.nanoTime() + time.toNanos();
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    List.copyOf(connections).forEach(Connection::retire);
+    notifyAll();
+  }
+
+  final class Connection {
+    private final AtomicBoolean mayConnect = new AtomicBoolean();
+    private final HttpClient client = http.another(() -> mayConnect.getAndSet(false));
+    private State state = State.UNKNOWN;
+    private boolean wasOpen;
+    private int streams;
+    private long usedNanos;
+
+    <T> CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler) {
+      return client.sendAsync(
+          HttpRequest.newBuilder(request, (name, value) -> true)
+              .version(HttpClient.Version.HTTP_2)
+              .build(),
+          handler);
+    }
+
+    void release() {
+      synchronized (SharedConnections.this) {
+        streams--;
+        usedNanos = System.nanoTime();
+        stopIfDone();
+      }
+    }
+
+    /// An agent without memory for further streams counts them as connections, and then refuses
+    /// them. They would lock out the other processes of this machine.
+    void failed(ConsulException error) {
+      synchronized (SharedConnections.this) {
+        if (error.errorKind().equals("too-many-connections")) {
+          pauseProbes(PAUSE_AFTER_REFUSAL);
+          List.copyOf(connections).forEach(Connection::retire);
+        } else if (state == State.OPEN && error.isTransient()) {
+          state = State.UNKNOWN;
+        }
+      }
+    }
+
+    private void expireIfIdle() {
+      if (state == State.OPEN && streams == 0 && Transport.rest(MAX_IDLE, usedNanos).isNegative()) {
+        state = State.UNKNOWN;
+      }
+    }
+
+    private void probe(HttpRequest request) {
+      mayConnect.set(true);
+      CompletableFuture<HttpResponse<Void>> response = send(request, BodyHandlers.discarding());
+      state = State.PROBING;
+      response
+          .copy()
+          .orTimeout(PROBE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+          .whenComplete((answer, error) -> {
+            if (!response.isDone()) {
+              response.cancel(true);
+            }
+            probed(answer, error instanceof TimeoutException);
+          });
+    }
+
+    /// @param answer null after a failure
+    private void probed(@Nullable HttpResponse<Void> answer, boolean timedOut) {
+      synchronized (SharedConnections.this) {
+        mayConnect.set(false);
+        SharedConnections.this.notifyAll();
+        if (state == State.RETIRED) {
+          return;
+        }
+        if (answer == null && timedOut && wasOpen) {
+          retire();
+        } else if (answer == null || answer.statusCode() == 429) {
+          state = State.UNKNOWN;
+          pauseProbes(PAUSE_AFTER_FAILURE);
+        } else if (answer.version() != HttpClient.Version.HTTP_2) {
+          retire();
+          pauseProbes(PAUSE_AFTER_REFUSAL);
+        } else {
+          state = State.OPEN;
+          wasOpen = true;
+          usedNanos = System.nanoTime();
+          deniesByDefault =
+              answer.headers().allValues("X-Consul-Default-ACL-Policy").contains("deny");
+        }
+      }
+    }
+
+    private void retire() {
+      state = State.RETIRED;
+      connections.remove(this);
+      stopIfDone();
+    }
+
+    private void stopIfDone() {
+      if (state == State.RETIRED && streams == 0) {
+        HttpClients.stop(client);
+      }
+    }
+  }
+}
