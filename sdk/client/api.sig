@@ -611,10 +611,9 @@ meth public org.consulkv.client.Registration register(org.consulkv.client.Servic
 meth public org.consulkv.client.Registration registerAgentless(org.consulkv.client.ServiceInstance)
 meth public org.consulkv.client.Registration registerAgentless(org.consulkv.client.ServiceInstance,org.consulkv.client.Registration$Options)
 meth public org.consulkv.client.Services withConsistency(org.consulkv.client.Consistency)
-meth public org.consulkv.client.Services withDatacenter(java.lang.String)
 meth public org.consulkv.client.Watch watchNames(java.util.function.Consumer<? super java.util.List<java.lang.String>>)
 supr java.lang.Object
-hfds datacenter,reads
+hfds reads
 
 CLSS public abstract interface org.consulkv.client.Subscription
 intf java.lang.AutoCloseable
