@@ -62,7 +62,8 @@ class DifferenceTest {
   @EnumSource
   void exists(Difference difference) throws IOException {
     Example example = example(difference);
-    for (Stack.Pair pair : Stack.PAIRS) {
+    boolean needsBoot4 = difference == Difference.YAML_EMPTY_MAPPING;
+    for (Stack.Pair pair : needsBoot4 ? List.of(Stack.PAIRS.getLast()) : Stack.PAIRS) {
       assertThat(example.observation().of(pair.springCloudConsul()))
           .as("%s", pair.springCloudConsul())
           .matches(example.springCloudConsul());
@@ -83,7 +84,9 @@ class DifferenceTest {
                 "application-dev.yml",
                 "probe.text: file");
         yield new Example(
-            text(new Launch(Map.of("spring.profiles.active", "dev"), Map.of(), files)),
+            text(
+                new Launch(Map.of("spring.profiles.active", "dev"), Map.of(), files)
+                    .with("spring.application.name", "shop")),
             "file",
             "key");
       }
@@ -99,6 +102,14 @@ class DifferenceTest {
       }
       case NO_FILES -> new Example(text(importing("files")), ".*cannot be found", "unset");
       case UTF8_PROPERTIES -> new Example(text("properties", "probe.text=ü日"), "ü\\?", "ü日");
+      case LIST_SHORTHAND -> {
+        testbed.write(Map.of(DATA, "probe.hosts[]=a,b"));
+        yield new Example(
+            report(importing("properties"), Report.ENVIRONMENT),
+            ".*probe.hosts\\[]=a,b.*",
+            ".*probe.hosts\\[1]=b.*");
+      }
+      case YAML_EMPTY_MAPPING -> new Example(text("yaml", "probe.text: {}"), "unset", "");
       case YAML_DATES ->
           new Example(text("yaml", "probe.text: 2020-01-02"), ".*Jan.*2020", "2020-01-02");
       case YAML_WITHOUT_MAPPING ->
