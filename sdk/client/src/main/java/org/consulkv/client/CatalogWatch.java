@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 /// Notices changes of the instances of all services with three blocking queries, whatever their
 /// number.
@@ -22,15 +23,18 @@ final class CatalogWatch implements Watch {
     this.queries = List.copyOf(queries);
   }
 
-  static Watch start(Reads reads, Runnable listener) {
+  /// @param target completes a path with the datacenter
+  static Watch start(Reads reads, UnaryOperator<String> target, Runnable listener) {
     Reads unsaved = reads.withoutState();
     List<Watch> queries = new ArrayList<>();
     try {
-      queries.add(watchRegistrations(unsaved, listener));
+      queries.add(watchRegistrations(unsaved, target.apply("/v1/catalog/services"), listener));
       for (String status : List.of("critical", "warning")) {
         queries.add(
             unsaved.watch(
-                "/v1/health/state/" + status, CatalogWatch::checks, checks -> listener.run()));
+                target.apply("/v1/health/state/" + status),
+                CatalogWatch::checks,
+                checks -> listener.run()));
       }
     } catch (RuntimeException e) {
       queries.forEach(Watch::close);
@@ -39,10 +43,9 @@ final class CatalogWatch implements Watch {
     return new CatalogWatch(queries);
   }
 
-  private static Watch watchRegistrations(Reads reads, Runnable listener) {
+  private static Watch watchRegistrations(Reads reads, String target, Runnable listener) {
     // No two values are equal, so every response is delivered, also one with the same names.
-    QueryWatch<Object> query =
-        new QueryWatch<>(reads, "/v1/catalog/services", json -> new Object());
+    QueryWatch<Object> query = new QueryWatch<>(reads, target, json -> new Object());
     AtomicLong reported = new AtomicLong(-1);
     return query.start(response -> {
       long index = query.state().result().index();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// it, so keep secrets out of it. `docs/reference/rollouts.md` has the published form.
 ///
 /// @param prefixes those of the keys that the instance reads; the first names them in messages
-/// @param version a short digest of the values
+/// @param version a short name for the state of the keys
 /// @param index that of the last change of the prefixes that it has loaded, as in [KvSnapshot]
 /// @param refusal null if there is none
 public record ConfigStatus(

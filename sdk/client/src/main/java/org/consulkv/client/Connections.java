@@ -50,9 +50,12 @@ final class Connections implements AutoCloseable {
     /// The background reads of watches.
     WATCH(8),
     /// The calls of the application.
-    CALL(12),
-    /// Heartbeats, renewals, releases, and the reads of lock holders.
-    VITAL(8);
+    CALL(10),
+    /// Renewals, releases, and the reads of lock holders.
+    VITAL(6),
+    /// The requests of registrations, which a client agent answers even while the others hang for
+    /// lack of a leader.
+    HEARTBEAT(4);
 
     private final int connections;
 

@@ -254,10 +254,10 @@ public final class KvPrefixes {
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
     private final Consumer<? super KvSnapshot> listener;
-    private final List<Watch> watches = new CopyOnWriteArrayList<>();
+    private final List<QueryWatch<?>> watches = new CopyOnWriteArrayList<>();
 
     /// The index of the last change that each watch has seen. It includes deletions.
-    private final Map<String, Long> indexes = new ConcurrentHashMap<>();
+    private final Map<QueryWatch<?>, Long> indexes = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
     private int started;
@@ -273,16 +273,18 @@ public final class KvPrefixes {
       for (; started < targets.size(); started++) {
         String target = targets.get(started);
         var watch = new QueryWatch<>(reads.withoutState(), target, Kv::entries);
-        watches.add(
-            watch.start(entries -> {
-              indexes.put(target, watch.state().result().index());
-              self.wake();
-            }));
+        watch.start(entries -> {
+          indexes.put(watch, watch.state().result().index());
+          self.wake();
+        });
+        watches.add(watch);
         if (closed) {
           close();
           return;
         }
       }
+      // The indexes of a new cluster are lower.
+      indexes.replaceAll((watch, index) -> Math.min(index, watch.state().result().index()));
       report(self, current(reads.transport().timeout(), Collections.max(indexes.values())));
       self.pause(RESYNC);
     }

@@ -106,7 +106,10 @@ final class ServiceRegistration implements Registration {
       Options options,
       boolean requiresAgentless) {
     this.agents =
-        transport.independent().vital().withHeaders(Map.of(REGISTRANT, Long.toString(registrant)));
+        transport
+            .independent()
+            .vital(Connections.Lane.HEARTBEAT)
+            .withHeaders(Map.of(REGISTRANT, Long.toString(registrant)));
     this.requiresAgentless = requiresAgentless;
     this.background = background;
     this.instance = instance;

@@ -167,7 +167,7 @@ public final class Services {
   ///
   /// @throws ConsulException if one of the first requests fails
   public Watch watchCatalog(Runnable listener) {
-    return CatalogWatch.start(reads, listener);
+    return CatalogWatch.start(reads, this::inDatacenter, listener);
   }
 
   /// Like [#watchCandidates(String, Duration, Consumer, String...)], with a grace period of 30

@@ -267,10 +267,14 @@ final class Transport implements AutoCloseable {
     return new Transport(this, failover, feature, timeout);
   }
 
-  /// Returns a variant for renewals, heartbeats and releases, whose retries need no budget. They
-  /// wait for no other requests.
+  /// Returns a variant for renewals and releases, whose retries need no budget. They wait for no
+  /// other requests.
   Transport vital() {
-    return new Transport(this, failover.vital(), extension, timeout, headers, Lane.VITAL);
+    return vital(Lane.VITAL);
+  }
+
+  Transport vital(Lane own) {
+    return new Transport(this, failover.vital(), extension, timeout, headers, own);
   }
 
   /// Returns a variant for the background reads of watches, which delay no other requests.

@@ -48,8 +48,8 @@ final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
           latest.isSaved() ? prefixes.saved(ConfigRefresher.STARTED).orElse(latest) : latest;
       if (!usable.entries().equals(latest.entries())) {
         log.warn(
-            "starting with an older configuration than the last accepted one, because a start has"
-                + " succeeded with it; the saved changes follow as a refresh: import="
+            "starting with an older configuration, that of the last successful start; the later"
+                + " changes will be applied before the application is ready: import="
                 + resource);
       }
       return usable;

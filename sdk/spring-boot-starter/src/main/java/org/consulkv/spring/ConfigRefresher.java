@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -69,6 +71,7 @@ final class ConfigRefresher
   private final ConfigEnvironment environment;
   private final BeanRefresher beans;
   private final List<ImportedKeys> atStart;
+  private final Map<ConfigImport, ImportedKeys> unwatched = new HashMap<>();
   private final Set<String> reordered = new HashSet<>();
   private volatile List<ImportedKeys> accepted;
   private volatile ConfigStatus.@Nullable Refusal refusal;
@@ -95,6 +98,9 @@ final class ConfigRefresher
     beans = new BeanRefresher(context);
     atStart = environment.imports();
     accepted = atStart.stream().filter(keys -> keys.resource.isWatched).toList();
+    atStart.stream()
+        .filter(keys -> !keys.resource.isWatched)
+        .forEach(keys -> unwatched.put(keys.resource, keys));
     atStart.forEach(keys -> reordered.addAll(keys.reordered()));
   }
 
@@ -175,13 +181,16 @@ final class ConfigRefresher
   }
 
   /// Spring Cloud's own refresh loads all imports again, without a trial, and keeps the layers that
-  /// have disappeared. This corrects both before any bean is bound.
+  /// have disappeared. In an outage it loads the keys of the last start. This corrects all that
+  /// before any bean is bound.
   private void restore() {
+    for (ImportedKeys keys : environment.imports()) {
+      if (keys.snapshot != null && !keys.snapshot.isSaved()) {
+        unwatched.replace(keys.resource, keys);
+      }
+    }
     List<ImportedKeys> state =
-        Stream.concat(
-                accepted.stream(),
-                environment.imports().stream().filter(it -> !it.resource.isWatched))
-            .toList();
+        Stream.concat(accepted.stream(), unwatched.values().stream()).toList();
     if (!state.isEmpty()) {
       environment.install(environment.with(state), state);
     }
@@ -199,6 +208,8 @@ final class ConfigRefresher
         if (!keys.snapshot.isSaved() && (latest == null || !keys.resource.isWatched)) {
           save(keys, KvPrefixes.LATEST);
         }
+      } else if (current.keysOf(List.of(keys)).saved(STARTED).isEmpty()) {
+        current.keysOf(List.of(keys)).save(STARTED, new KvSnapshot(List.of(), 0, false));
       }
     }
     if (latest == null) {
@@ -227,8 +238,8 @@ final class ConfigRefresher
                 + " a start with an agent: changed="
                 + names);
       }
-    } catch (IllegalArgumentException | Refused e) {
-      log(new Refused("the saved changes do not apply: " + e.getMessage()));
+    } catch (RuntimeException e) {
+      log(new Refused("the saved changes do not apply: " + reason(e)));
     }
     onStatus.run();
   }
@@ -260,9 +271,11 @@ final class ConfigRefresher
         LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
         warnOfOrder();
       }
-    } catch (IllegalArgumentException | Refused e) {
-      String reason = String.valueOf(e.getMessage());
-      refusal = new ConfigStatus.Refusal(version(state.entries()), state.index(), reason);
+    } catch (RuntimeException e) {
+      String reason = reason(e);
+      // The default of a placeholder may be a secret, and more people can read the publication.
+      String published = reason.replaceAll("(\\$\\{[^:}]*):[^}]*", "$1");
+      refusal = new ConfigStatus.Refusal(version(state.entries()), state.index(), published);
       boolean retries = e instanceof BeanFailure;
       log(new Refused(reason + (retries ? " retry_in=" + retry.toSeconds() + "s" : "")));
       if (retries) {
@@ -299,9 +312,10 @@ final class ConfigRefresher
     if (!problems.isEmpty()) {
       throw new Refused(String.join("; ", problems) + " changed=" + names);
     }
+    BeanRefresher.Change change = beans.change(names, before, after);
     environment.install(after, next);
     if (!names.isEmpty()) {
-      refresh(beans.change(names, before, after), before);
+      refresh(change, before);
     }
     accepted = next;
     return names;
@@ -323,6 +337,12 @@ final class ConfigRefresher
       LOG.log(System.Logger.Level.DEBUG, "the refresh failed", failure);
       throw new BeanFailure(ConfigValidator.describe(failure) + " changed=" + change.names());
     }
+  }
+
+  private static String reason(RuntimeException failure) {
+    return failure instanceof Refused || failure instanceof IllegalArgumentException
+        ? String.valueOf(failure.getMessage())
+        : ConfigValidator.describe(failure);
   }
 
   private void warnOfOrder() {
@@ -376,13 +396,12 @@ final class ConfigRefresher
         .toList();
   }
 
-  /// Returns a checksum of the keys and values, which identifies them for people.
+  /// Returns a name for the entries that all instances agree on. It does not depend on the values,
+  /// because a checksum would reveal a short secret.
   private static String version(List<KvEntry> entries) {
     var checksum = new CRC32C();
-    for (KvEntry entry : entries) {
-      checksum.update((entry.key() + '\0' + entry.bytes().length + '\0').getBytes(UTF_8));
-      checksum.update(entry.bytes());
-    }
+    entries.forEach(
+        it -> checksum.update((it.key() + '@' + it.modifyIndex() + ' ').getBytes(UTF_8)));
     return HexFormat.of().toHexDigits((int) checksum.getValue());
   }
 

@@ -3,9 +3,11 @@ package org.consulkv.spring;
 import static org.consulkv.client.KvOperation.put;
 
 import org.consulkv.spring.portable.LastGoodConfigScenarios;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 
 /// Runs the scenarios on Spring Boot 4, and one with Gateway.
+@ProcessTier
 class LastGoodConfigTest extends LastGoodConfigScenarios {
   private static final String ROUTE = "config/shop/spring/cloud/gateway/server/webflux/routes[0]/";
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -92,7 +93,7 @@ final class GuardedServices {
             "Warning! The instances of "
                 + name
                 + " read "
-                + Quoting.go(all.getFirst().prefix())
+                + all.getFirst().prefixes().map(Quoting::go).collect(Collectors.joining(", "))
                 + ", which this write does not change");
       } else if (readers.stream().anyMatch(it -> it.stop() != null && it.stop().isFailure())) {
         terminal.error(

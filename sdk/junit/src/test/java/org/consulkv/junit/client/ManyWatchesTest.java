@@ -81,7 +81,7 @@ class ManyWatchesTest {
     client.services().register(instance("web", 1), NO_DRAIN.withTtl(Duration.ofSeconds(3)));
     FencedLock lock = client.locks().withTtl(Duration.ofSeconds(10)).acquire("lock");
     changeAndAwait("2");
-    assertThat(passing("web")).isOne();
+    Await.until(() -> passing("web") == 1);
     assertThat(lock.isHeld()).isTrue();
     String session = other.kv().get("lock").flatMap(KvEntry::session).orElseThrow();
     other.request("PUT", "/v1/session/destroy/" + session, "");

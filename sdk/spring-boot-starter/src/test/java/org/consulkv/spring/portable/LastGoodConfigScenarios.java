@@ -13,6 +13,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
 
 /// What an application keeps, saves and publishes when a change is bad or cannot be read.
@@ -70,6 +71,41 @@ public abstract class LastGoodConfigScenarios extends ImportingApplications {
         awaitLog("has started with an older configuration");
         assertReady(shop, 5);
       }
+    }
+  }
+
+  @Test
+  void anOptionalImportThatHasNeverStartedWithKeysStartsWithoutThem() throws InterruptedException {
+    String[] settings = {
+      state(),
+      "spring.main.sources=" + Eager.class.getName(),
+      "spring.config.import=optional:consul-kv:"
+    };
+    consul.stop(0);
+    try (var shop = start(settings)) {
+      consul.restart(0);
+      consul.leader();
+      kv.put("config/shop/threads", "many");
+      awaitLog("configuration refreshed");
+      assertReady(shop, 1);
+    }
+    try (var shop = start(settings[0], settings[1], settings[2], NO_AGENT)) {
+      assertEquals("many", property(shop, "threads"));
+    }
+  }
+
+  @Test
+  void aManualRefreshInAnOutageKeepsTheValues() {
+    kv.put("config/shop/cart/max-items", "5");
+    try (var shop = start(state(), "consul-kv.config.watch.enabled=false")) {
+      kv.put("config/shop/cart/max-items", "6");
+      shop.getBean(ContextRefresher.class).refresh();
+      consul.stop(0);
+      shop.getBean(ContextRefresher.class).refresh();
+      assertReady(shop, 6);
+    } finally {
+      consul.restart(0);
+      consul.leader();
     }
   }
 
