@@ -84,10 +84,15 @@ nav:
           - Configuration: reference/configuration.md
           - Metrics: reference/metrics.md
           - Agent runtime: reference/operations.md
+          - Agent cache: reference/outage.md
+          - Supervised programs: reference/processes.md
+          - Files and keys: reference/kv-sync.md
           - Security reference: reference/security.md
       - APIs:
           - HTTP API (OpenAPI): reference/openapi.md
           - HTTP errors: reference/errors.md
+          - Admission and queues: reference/rate-limits.md
+          - Requests without a leader: reference/failover.md
           - Key-value API: reference/kv.md
           - Stream API: reference/streams.md
           - Configuration rollouts: reference/rollouts.md

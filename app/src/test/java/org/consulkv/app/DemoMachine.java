@@ -29,7 +29,8 @@ final class DemoMachine implements AutoCloseable {
 
   private static final Pattern VARYING =
       Pattern.compile(
-          "…|(?<=server-)\\d|^\\d+(?= (put|delete) )|\\d+(?= ms| of \\d+ failed| failed|s ago)");
+          "…|^\\d\\d:\\d\\d:\\d\\d|(?<=server-)\\d|^\\d+(?= (put|delete) )"
+              + "|\\d+(?= ms| of \\d+ failed| failed|s ago)");
 
   /// These commands are repeated until they match, because a check may be a second behind.
   private static final Pattern READS_HEALTH = Pattern.compile("^dig |consul health | -passing ");
@@ -145,8 +146,9 @@ final class DemoMachine implements AutoCloseable {
     }
 
     /// Runs the commands of `console` blocks, and compares what each prints with the lines after
-    /// it. `…` stands for any text, and a measured number, an index or a server for any other. The
-    /// order is free, because a job in the background may print first.
+    /// it. `…` stands for any text, and alone in a line for one or more lines. A measured number, a
+    /// time, an index or a server stands for any other. The order is free, because a job in the
+    /// background may print first.
     void follow(String page) throws IOException {
       String transcript = ShellExamples.blocks(page, "console");
       assertThat(transcript).startsWith("$ ");
@@ -171,7 +173,7 @@ final class DemoMachine implements AutoCloseable {
 
     private static boolean matches(String text, List<String> expected) {
       List<String> printed = linesOf(text);
-      return printed.size() == expected.size()
+      return (printed.size() == expected.size() || expected.contains("…"))
           && expected.stream().allMatch(line -> printed.stream().anyMatch(pattern(line)));
     }
 
