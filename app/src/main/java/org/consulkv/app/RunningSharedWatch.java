@@ -51,8 +51,7 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isSendingHeartbeat = new AtomicBoolean();
 
-  /// Exists once this agent has seen a position, so that it can tell a lost one from the first
-  /// start.
+  /// Exists once this agent has seen a position, to distinguish a lost one from the first start.
   private final Optional<Path> marker;
 
   private volatile boolean hasSeenPosition;
@@ -112,7 +111,7 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
     RetryDelay.REAL.pause(time);
   }
 
-  /// A loop that fails unexpectedly starts again, because nobody would notice its end.
+  /// A loop that fails unexpectedly starts again, because its end would go unnoticed.
   @Override
   public void spawn(SharedWatch.Loop loop) {
     threads.add(

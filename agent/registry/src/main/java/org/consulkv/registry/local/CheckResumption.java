@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 ///   it stopped, if that is at most [AgentRestarts#LIMIT] old.
 /// - **After a crash or a stop,** it resumes with its status in the catalog, but only if the node
 ///   was listed all the time. That is so if `serfHealth` is passing, with the ModifyIndex that the
-///   former process saw last. The machine must not have rebooted either, which nobody notices of a
+///   former process saw last. The machine must not have rebooted either, which goes unnoticed on a
 ///   single server.
 ///
 /// A TTL check that resumes gets one more TTL. Any other runs as soon as the agent serves and has

@@ -7,8 +7,8 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/// Reports once that this agent finds no leader. Nobody can hold the lock of a shared watch then,
-/// and nothing is added to the activity log, so each agent sends this notice by itself.
+/// Reports once that this agent finds no leader. No agent can lock a shared watch then, and nothing
+/// is added to the activity log, so each agent sends this notice by itself.
 ///
 /// Threading: confined to one thread.
 final class LeaderMonitor {

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// **Gaps.** A position that this agent has not stored itself is checked before its use. If it is
 /// missing, ahead of the log, older than one that the agent has seen, or from before the last
 /// restore, the sender first stores a valid one together with a notice. So the notice has one ID
-/// whoever delivers it, and the rows that arrive while the receiver is away are not skipped. The ID
-/// of a notice of evicted rows is derived from the position. Notices have negative IDs.
+/// whichever agent delivers it, and the rows that arrive while the receiver is away are not
+/// skipped. The ID of a notice of evicted rows is derived from the position. Notices have negative
+/// IDs.
 ///
 /// Threading: [#run] starts three loops: rounds, renewals and the [LeaderMonitor]. The volatile
 /// fields are shared, and all others are confined to the rounds.

@@ -18,7 +18,7 @@ import org.consulkv.cli.rollout.TurnWatch;
 import org.consulkv.cli.rollout.Waves;
 import org.consulkv.cli.services.ServiceRegistration;
 
-/// The one setting of the demo's service, its number of workers. Instances take turns to load it as
+/// The one setting of the demo's service, its number of workers. Instances load it in waves as
 /// those of `consul services run -config` do, but without files and a second process.
 ///
 /// Threading: one virtual thread follows the keys, and starts another for each change after the

@@ -71,7 +71,7 @@ public final class AtomicDirectory implements AutoCloseable {
 
   /// Creates the directory if it is missing.
   ///
-  /// @param fileMode the permissions of files. Whoever may read them may also list the folders.
+  /// @param fileMode the permissions of files. Their readers may also list the folders.
   /// @throws IOException also if another process has opened it
   public static AtomicDirectory open(Path directory, int fileMode) throws IOException {
     Path root = directory.toAbsolutePath();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The write is a check-and-set on the values that were read, so the undo restores exactly what was
 /// replaced. The undo is all or nothing: if somebody else has changed one of the keys, restoring
-/// the others would give a mix that nobody has chosen. Such a write has not proved itself either,
-/// so the command fails even if the services pass.
+/// the others would give a mix that no writer chose. Such a write has not proved itself either, so
+/// the command fails even if the services pass.
 ///
 /// After a request with an unknown outcome, the keys show whether it was applied. If it was not, it
 /// is sent again, and the comparison lets at most one of the two succeed.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The write has failed if an instance that passed before it warns or fails, if a reader refuses
 /// it, or if no instance passes or is about to. An instance that was failing or in maintenance
-/// before the write decides nothing, and nobody waits for it.
+/// before the write decides nothing, and is not waited for.
 ///
 /// Threading: confined to one thread.
 public final class Bake {

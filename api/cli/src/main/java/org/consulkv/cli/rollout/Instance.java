@@ -78,7 +78,7 @@ public record Instance(
   }
 
   /// During a restart the probes of the program fail, which means nothing. The check of the process
-  /// and those of the node still tell whether anybody is there to finish the restart.
+  /// and those of the node still show whether a process is there to finish the restart.
   private static State state(JsonObject check, String serviceId, boolean restarts) {
     if (isMaintenance(check)) {
       return isRestart(check) ? State.STARTING : State.MAINTENANCE;

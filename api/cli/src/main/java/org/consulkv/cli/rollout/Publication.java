@@ -11,7 +11,7 @@ import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
-/// What an instance tells others about its configuration.
+/// The state of an instance's configuration, as it publishes it to others.
 ///
 /// It is JSON in the `Notes` of an extra check, which always passes. An agent sends new notes to
 /// the catalog at once, unlike a new output. And registering one check, unlike the whole instance,
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param otherPrefixes those of further keys that it reads, as a Spring application does
 /// @param process differs between processes, so that an instance finds itself in a list
 /// @param takesTurns false if it loads each change at once
-/// @param loaded what it runs. It is published just before the program gets it, so that whoever
-///   sees the instance fail also sees the cause.
+/// @param loaded what it runs. It is published just before the program gets it, so that a reader
+///   that sees the instance fail also sees the cause.
 /// @param wave that in which it has loaded it, or [Waves#NONE]
 /// @param refusal the last one since it has loaded something
 /// @param stop why it does not load the newest revision, although that is not refused here

@@ -67,7 +67,7 @@ public final class Turn {
     this.bake = bake;
   }
 
-  /// Tells that the list could not be read. Nobody knows what happened meanwhile, so the bake time
+  /// Records that the list could not be read. What happened meanwhile is unknown, so the bake time
   /// starts again.
   public void loseSight() {
     bakingSinceNanos = null;

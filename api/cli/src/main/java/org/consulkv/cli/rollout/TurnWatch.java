@@ -24,7 +24,7 @@ public final class TurnWatch {
 
   private TurnWatch() {}
 
-  /// Blocks until the turn has come or never will, and waits out all errors. Only a virtual thread
+  /// Blocks until the turn starts or is ruled out, and retries all errors. Only a virtual thread
   /// can be interrupted during a request.
   ///
   /// @param reasons gets the reason for waiting whenever it changes

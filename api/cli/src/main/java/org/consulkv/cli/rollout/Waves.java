@@ -12,17 +12,17 @@ import java.util.OptionalInt;
 /// quarter of all, then the rest.
 ///
 /// Each instance computes this alone, from a list that it reads at its own time. Three rules make
-/// them agree all the same:
+/// them still agree:
 ///
-/// - The order is that of registration, so an instance that arrives takes nobody's place. And as
-///   each waits only for those before it, no two can wait for each other, whatever they have seen.
+/// - The order is that of registration, so an instance that arrives displaces no other. And as each
+///   waits only for those before it, no two can wait for each other, whatever they have seen.
 /// - An instance that has tried the change has published its wave, and keeps it. So a canary that
 ///   the change has broken is not mistaken for one that had failed before.
 /// - The size of a wave depends only on the number of instances, and not on their health.
 public final class Waves {
 
-  /// The wave of an instance that waits for nobody, and for which nobody waits: it had failed
-  /// before the change, is in maintenance, has started with the change, or does not take turns.
+  /// The wave of an instance that waits for no other, and for which none waits: it had failed
+  /// before the change, is in maintenance, has started with the change, or ignores the waves.
   public static final int NONE = 0;
 
   static final int CANARY = 1;

@@ -31,7 +31,7 @@ final class Program implements AutoCloseable {
     return child;
   }
 
-  /// Stops it and its remaining processes, although the command goes on.
+  /// Stops it and its remaining processes, although the command continues.
   void stop(Duration killAfter) throws InterruptedException {
     signals.terminateForRestart(child, killAfter);
   }

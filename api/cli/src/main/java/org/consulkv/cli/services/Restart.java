@@ -7,7 +7,7 @@ import org.consulkv.cli.rollout.Instance;
 import org.consulkv.ports.RestartReason;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an instance out of discovery while its program restarts, and tells when that is ready.
+/// Keeps an instance out of discovery while its program restarts, and reports when that is ready.
 ///
 /// It uses maintenance mode, which leaves the registration and the presence as they are, and covers
 /// the probes that fail meanwhile. It never ends the maintenance of an operator.
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Restart {
 
   /// The checks must pass in two reads this far apart. An agent has then sent the last result to
-  /// the catalog, so nobody sees a failure when the maintenance ends.
+  /// the catalog, so no reader sees a failure when the maintenance ends.
   private static final Duration SETTLING = Duration.ofMillis(500);
 
   /// The times of a restart, from the options of the same names.

@@ -98,7 +98,7 @@ final class RolloutModel {
     check();
   }
 
-  /// Nobody can read or publish meanwhile, so the catalog shows no failure.
+  /// No instance can read or publish meanwhile, so the catalog shows no failure.
   void loseLeader() {
     now += gen.below(3 * BAKE_TICKS);
     for (Reader reader : readers) {

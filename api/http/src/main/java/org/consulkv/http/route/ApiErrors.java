@@ -86,7 +86,7 @@ public final class ApiErrors {
     }
   }
 
-  /// Decides whether a request may have had an effect. In doubt, it may.
+  /// Decides whether a request may have had an effect. If that is unknown, it may.
   ///
   /// | kind                               | not started, or atomic | started | changed |
   /// | ---------------------------------- | ---------------------- | ------- | ------- |

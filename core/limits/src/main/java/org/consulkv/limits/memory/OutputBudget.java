@@ -243,7 +243,7 @@ public final class OutputBudget {
   /// Like [#replaced], for pinned rows whose size is known only later. The returned consumer takes
   /// it, and counts it for the streams of the states before this call.
   public LongConsumer replacedNow() {
-    long mark = stateMark.incrementAndGet(); // tells the states before and after apart
+    long mark = stateMark.incrementAndGet(); // separates the states before and after
     return bytes -> {
       synchronized (this) {
         long measuredMark = stateMark.addAndGet(bytes);

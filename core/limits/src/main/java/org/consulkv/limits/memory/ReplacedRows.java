@@ -16,8 +16,8 @@ import java.util.function.LongUnaryOperator;
 ///
 /// - A row that is replaced while a stream is open is _pinned_, unless it is newer than all
 ///   streams. The oldest stream has seen all pinned rows that are still in memory.
-/// - The _gap_ of a stream has the rows that were replaced before it began. Nobody knew of the
-///   stream then, so all of them count. A gap is usually empty, but a transaction that reads a tree
+/// - The _gap_ of a stream has the rows that were replaced before it began. The stream was not
+///   known then, so all of them count. A gap is usually empty, but a transaction that reads a tree
 ///   and deletes it has the whole tree there. Gaps are ranges of [OutputBudget#stateMark], and
 ///   count once where they overlap.
 ///

@@ -21,7 +21,7 @@ import org.consulkv.state.catalog.Service;
 /// Every change that clients and agents can make passes this class, so it protects the [virtual
 /// node][AgentlessNode]. They can remove its instances and checks, put an instance in maintenance
 /// mode, and remove the node once it is empty. Anything else would affect all instances, or add a
-/// check that nobody runs.
+/// check that no agent runs.
 public final class CatalogApply {
   /// The maximum number of bytes that the checks of one command may copy from their services.
   public static final long MAX_COPIED_BYTES = 16L << 20;

@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 
 /// A received list whose elements stay encoded, and are decoded each time that they are read. So a
-/// list that is only passed on needs about as much memory as its message, and not many times that.
+/// list that is only forwarded needs about as much memory as its message, and not many times that.
 ///
 /// Threading: immutable, so thread-safe.
 public final class EncodedList<T> extends AbstractList<T> implements RandomAccess {

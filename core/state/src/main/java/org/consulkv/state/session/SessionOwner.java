@@ -7,8 +7,8 @@ import java.util.List;
 ///
 /// @param accessor of the creator's token
 /// @param rulesDigest a hash of all rules of that token
-/// @param scopes the names that the token could write, and that tell it from other tenants; empty
-///   if there are none or too many
+/// @param scopes the names that the token could write, which distinguish it from others; empty if
+///   there are none or too many
 public record SessionOwner(String accessor, long rulesDigest, List<Scope> scopes) {
   public SessionOwner {
     scopes = List.copyOf(scopes);

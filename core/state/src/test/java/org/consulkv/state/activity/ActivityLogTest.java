@@ -201,7 +201,7 @@ class ActivityLogTest {
     apply(new SessionCommand.Destroy(TestStore.id(TestStore.ALICE), true));
   }
 
-  /// Adds rows of a caller that nobody may evict, of every kind, and returns them.
+  /// Adds rows of a caller that no other may evict, of every kind, and returns them.
   private List<Activity> failOthers() {
     long before = status().last().id();
     failKey("apps/shop/db");

@@ -37,7 +37,7 @@ final class CallTracer implements Consumer<Call> {
     INQUIRY_FOUND_WRITE,
     INQUIRY_PROVED_LOSS,
 
-    /// A server could not tell what became of an attempt.
+    /// A server could not determine the outcome of an attempt.
     INQUIRY_INCONCLUSIVE,
 
     /// An inquiry was about an attempt from before a restore.

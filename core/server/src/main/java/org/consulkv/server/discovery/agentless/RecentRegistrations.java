@@ -13,7 +13,7 @@ import org.consulkv.state.agentless.AgentlessOutcome;
 /// Remembers when the registrations that this server has proposed were sent, so that a
 /// deregistration that has waited in a frozen agent does not undo a later one.
 ///
-/// The state cannot tell that: it has no times, and a restarted program usually registers what is
+/// The state cannot show that: it has no times, and a restarted program usually registers what is
 /// stored already. Requests carry their age instead of a time, so only this server's clock is used.
 ///
 /// A registration that another leader has proposed, or that was evicted, is unknown, and the

@@ -44,8 +44,8 @@ public class ApiException extends RuntimeException implements RetryAfter {
     return kind;
   }
 
-  /// The kind that clients see. It differs from [#kind] where they must tell errors apart that have
-  /// one status, or where Consul's status misleads. It does not travel in a remote operation.
+  /// The kind that clients see. It differs from [#kind] where they must distinguish errors with one
+  /// status, or where Consul's status misleads. It does not travel in a remote operation.
   public ErrorKind reportedKind() {
     return reportedKind;
   }

@@ -35,7 +35,7 @@ import org.consulkv.state.session.SessionQueries;
 ///
 /// A session has no stored owner if it was created without ACLs or before state version 4. In the
 /// second case, a leader that has created it [knows the owner][Sessions#ownerOf]. Otherwise the
-/// session belongs to whoever may write the keys that it has locked.
+/// session belongs to any token that may write the keys that it has locked.
 public final class SessionPermissions {
   /// Bound the size of a session. Beyond them, only a token with the same rules is a successor.
   private static final int MAX_SCOPES = 16;

@@ -171,7 +171,7 @@ public final class Storm implements Workload {
     Reply reply = sender.send(agent, request(key, sender.random()), TIMEOUT);
     writes.add(new Write(key, startNanos, world.nowNanos(), reply));
     if (reply.header(ErrorHeaders.KIND).equals("overloaded")) {
-      // An agent that holds too many requests for want of a leader is only busy, and names no time.
+      // An agent that holds too many requests without a leader is only busy, and names no time.
       boolean namesTime = !reply.header("Retry-After").isEmpty();
       world.check(
           reply.hadNoEffect() && (namesTime || reply.text().contains("held already")),
