@@ -35,21 +35,21 @@ public final class Heartbeats implements AutoCloseable {
 
   private final Process process;
 
+  /// @param ports the HTTP ports of agents on the loopback address
   /// @param paths each gets an empty PUT; number `i` starts with agent `i` modulo their number
-  Heartbeats(List<ServerProcess> agents, List<String> paths) throws IOException {
+  public Heartbeats(List<Integer> ports, List<String> paths) throws IOException {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(Heartbeats.class.getName());
-    command.add(
-        agents.stream().map(agent -> "" + agent.http().getPort()).collect(Collectors.joining(",")));
+    command.add(ports.stream().map(String::valueOf).collect(Collectors.joining(",")));
     command.addAll(paths);
     process = Programs.builder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
   /// Ends the process, and returns its summary.
-  String finish() throws IOException {
+  public String finish() throws IOException {
     process.getOutputStream().close();
     return new String(process.getInputStream().readAllBytes(), UTF_8).strip();
   }

@@ -94,7 +94,9 @@ record Storm(Load load, Variant variant) implements Scenario {
     try (var generator = new OpenLoop(target(cluster), log)) {
       double capacity = capacity(generator);
       report.add("capacity", capacity, "%.0f/s; %d failures", capacity, log.patientFailures());
-      try (var heartbeats = new Heartbeats(cluster.entries(), createBystanders(cluster))) {
+      List<Integer> ports =
+          cluster.entries().stream().map(agent -> agent.http().getPort()).toList();
+      try (var heartbeats = new Heartbeats(ports, createBystanders(cluster))) {
         Health before = awaitHealthy(cluster);
         ServerProcess leader = cluster.servers().leader();
         for (ServerProcess server : cluster.servers().all()) {

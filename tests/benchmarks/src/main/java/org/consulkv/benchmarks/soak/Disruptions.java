@@ -9,7 +9,7 @@ import java.util.Base64;
 
 /// The faults and the work of an operator. Each round rotates all certificates, saves a snapshot,
 /// and has one fault.
-record Disruptions(Cluster cluster, HttpClient http, Activities activities) {
+record Disruptions(Cluster cluster, HttpClient http, Activities activities, Storms storms) {
   /// Long enough for an election, and for gossip to report the server as failed.
   private static final Duration OUTAGE = Duration.ofSeconds(12);
 
@@ -20,8 +20,9 @@ record Disruptions(Cluster cluster, HttpClient http, Activities activities) {
     activities.run("rotations of TLS certificates", round, _ -> rotateTls(round));
     activities.run("snapshots", round, _ -> api(cluster.server(round % 2)).get("snapshot"));
     switch (round % 5) {
-      case 1, 3 -> activities.run("changes of leader", round, _ -> lead(cluster.server(round % 2)));
+      case 1 -> activities.run("changes of leader", round, _ -> lead(cluster.server(round % 2)));
       case 2 -> activities.run("paused leaders", round, _ -> pause(leader(), outage));
+      case 3 -> activities.run("retry storms", round, _ -> storms.run(round));
       case 4 -> activities.run("killed leaders", round, _ -> kill(outage));
       default -> activities.run("paused clients", round, _ -> pause(cluster.client(), outage));
     }

@@ -15,13 +15,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs [MixedLoad] and [Disruptions] in rounds, prints a [Sample] of each agent after each round,
-/// and ends with status 1 unless every [Resource] is flat.
+/// and ends with status 1 unless every [Resource] is flat and the cluster has survived all
+/// [Storms].
 ///
 /// Arguments: the executable, the number of rounds, and the seconds per round.
 ///
 /// Threading: confined to the main thread.
 public final class Soak {
   private final Cluster cluster;
+  private final Verdict verdict = new Verdict();
   private final Map<Agent, List<Sample>> samples = new LinkedHashMap<>();
 
   private Soak(Cluster cluster) {
@@ -61,7 +63,8 @@ public final class Soak {
         });
     try (var activities = new Activities()) {
       load.start(activities);
-      var disruptions = new Disruptions(cluster, http, activities);
+      var storms = new Storms(cluster, http, verdict);
+      var disruptions = new Disruptions(cluster, http, activities, storms);
       String titles =
           Stream.of(Resource.values()).map(Resource::title).collect(Collectors.joining(" | "));
       System.out.println("| second | agent | " + titles + " | code, MiB | CPU, s |");
@@ -76,14 +79,14 @@ public final class Soak {
         }
         cluster.requireRunning();
         Files.writeString(cluster.folder().resolve("activities.md"), activities.table());
+        Files.writeString(cluster.folder().resolve("storms.txt"), storms.summaries());
       }
-      System.out.println("\n" + activities.table());
+      System.out.println("\n" + activities.table() + "\n" + storms.summaries());
       return judge(activities.mostlyFailed());
     }
   }
 
   private boolean judge(List<String> failedActivities) {
-    var verdict = new Verdict();
     failedActivities.forEach(
         name -> verdict.fail("half or more of the " + name + " failed or were skipped"));
     for (Agent agent : cluster.agents()) {

@@ -1,0 +1,71 @@
+package org.consulkv.benchmarks.soak;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.benchmarks.load.Heartbeats;
+import org.consulkv.benchmarks.load.RetryStorm;
+
+/// Runs a [RetryStorm] through all agents while other clients hold locks and renew their sessions.
+/// Unlike other faults, one storm fails the run: if the cluster does not recover, or a lock is
+/// lost.
+///
+/// Threading: confined to the main thread.
+final class Storms {
+  private static final int LOCKS = 12;
+
+  private final Cluster cluster;
+  private final Api api;
+  private final Verdict verdict;
+  private final StringBuilder summaries = new StringBuilder();
+
+  Storms(Cluster cluster, HttpClient http, Verdict verdict) {
+    this.cluster = cluster;
+    this.api = Api.plain(http, cluster.server(0));
+    this.verdict = verdict;
+  }
+
+  void run(int round) throws IOException, InterruptedException {
+    String token = api.put("acl/token", "{'ExpirationTTL':'2m','Policies':[{'Name':'soak'}]}");
+    List<Integer> ports = cluster.agents().stream().map(agent -> agent.ports().http()).toList();
+    String prefix = "kv/held/" + round + "/";
+    try (var heartbeats = new Heartbeats(ports, acquireLocks(prefix))) {
+      RetryStorm storm = RetryStorm.run(ports, Api.field(token, "SecretID"));
+      String name = "the storm of round " + round;
+      if (!storm.recovered()) {
+        verdict.fail("the cluster did not recover from " + name);
+      }
+      cluster.await("the locks after " + name, () -> requireLocks(prefix, name));
+      summaries.append(
+          "Storm of round %s: %s; renewals: %s\n"
+              .formatted(round, storm.summary(), heartbeats.finish()));
+    }
+  }
+
+  /// Returns the paths that renew the sessions. The key of a lock is deleted with its session.
+  private List<String> acquireLocks(String prefix) throws IOException {
+    api.put(prefix + "marker?ttl=10m", ""); // so that the list is never answered with 404
+    List<String> renewals = new ArrayList<>();
+    for (int i = 0; i < LOCKS; i++) {
+      String session =
+          Api.field(
+              api.put("session/create", "{'TTL':'10s','Behavior':'delete','NodeChecks':[]}"), "ID");
+      api.put(prefix + i + "?acquire=" + session, "");
+      renewals.add("/v1/session/renew/" + session + "?token=" + Agent.ROOT_TOKEN);
+    }
+    return renewals;
+  }
+
+  private void requireLocks(String prefix, String storm) throws IOException {
+    int held = api.get(prefix + "?recurse&consistent").split("\"Session\"", -1).length - 1;
+    if (held != LOCKS) {
+      verdict.fail((LOCKS - held) + " of " + LOCKS + " locks were lost in " + storm);
+    }
+  }
+
+  /// One line for each storm.
+  String summaries() {
+    return summaries.toString();
+  }
+}
