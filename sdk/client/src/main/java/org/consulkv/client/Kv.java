@@ -541,10 +541,14 @@ public final class Kv {
     return "/v1/kv/" + Transport.encode(prefix);
   }
 
-  private static void requireValid(String prefix) {
-    // Agents and proxies normalize such paths, which would select other keys.
+  /// Agents and proxies normalize other paths, which would select other keys.
+  static boolean fitsInUrl(String prefix) {
     String path = "/" + prefix;
-    if (path.contains("//") || (path + "/").contains("/./") || (path + "/").contains("/../")) {
+    return !path.contains("//") && !(path + "/").contains("/./") && !(path + "/").contains("/../");
+  }
+
+  private static void requireValid(String prefix) {
+    if (!fitsInUrl(prefix)) {
       throw new IllegalArgumentException(
           "a key must not start with a slash or have a part that is empty, \".\" or \"..\": "
               + prefix);

@@ -6,11 +6,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The keys below several prefixes, read as one state of the store. A transaction that writes to
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class KvPrefixes {
   /// The label of the state that [#watch] saves, and that [#load] uses in an outage.
   public static final String LATEST = "";
+
+  /// The most folders in which a missing key is read again, to distinguish a deletion from a
+  /// denial.
+  private static final int MAX_PROBES = 16;
 
   private final Reads reads;
   private final List<String> prefixes;
@@ -50,8 +56,8 @@ public final class KvPrefixes {
   ///
   /// Without a leader, it reads each prefix from any server or from a client agent's cache. If that
   /// fails too, it returns what [#watch] has saved in the client's state directory. So it does if
-  /// ACLs hide a prefix of which keys are saved. The client's error handler is notified of all
-  /// these. [Consistency#CONSISTENT] disables them.
+  /// ACLs hide keys that are saved. The client's error handler is notified of all these.
+  /// [Consistency#CONSISTENT] disables them.
   ///
   /// @throws ConsulException if the agent refuses the request, an outage leaves no data, or the
   ///   result is empty and ACLs may be the cause
@@ -65,14 +71,15 @@ public final class KvPrefixes {
     try {
       KvSnapshot read =
           reads.first(targets.get(0), limit -> current(limit, 0), first -> stale(saved));
-      String denial = denial(saved == null ? List.of() : saved.entries(), read.entries());
-      if (denial.isEmpty()) {
+      List<KvEntry> previous = saved == null ? List.of() : saved.entries();
+      Doubt doubt = doubt(previous, read.entries(), Consistency.STALE).orElse(null);
+      if (doubt == null) {
         return read;
       }
       if (saved == null) {
-        throw denied(denial);
+        throw denied(doubt.message());
       }
-      reads.background().report(denied(denial + "; using the saved state"));
+      reads.background().report(denied(doubt.message() + "; using the saved state"));
       return saved;
     } catch (ConsulException e) {
       if (saved == null || !e.isTransient()) {
@@ -88,8 +95,7 @@ public final class KvPrefixes {
   /// report then follows once the cluster has a leader. Failures go to the client's error handler.
   ///
   /// A state is saved in the client's state directory only if the listener does not throw. A state
-  /// in which ACLs hide all keys, or all of a prefix that had some, is a failure, and is not
-  /// reported.
+  /// in which ACLs hide all keys, or some that it has reported, is a failure, and is not reported.
   ///
   /// @throws IllegalStateException if the client is closed
   public Subscription watch(Consumer<? super List<KvEntry>> listener) {
@@ -182,26 +188,42 @@ public final class KvPrefixes {
         : new KvSnapshot(byKey(entries), index, false);
   }
 
-  /// ACLs filter silently, so a missing permission looks like the absence of keys.
+  /// ACLs filter silently, so a missing permission looks like the absence of keys. This reads some
+  /// of the missing keys again, which the agent refuses openly.
   ///
+  /// @param consistency that of these reads
   /// @return why the next entries must not be used; empty if they may
-  private String denial(List<KvEntry> previous, List<KvEntry> next) {
+  private Optional<Doubt> doubt(
+      List<KvEntry> previous, List<KvEntry> next, Consistency consistency) {
     if (previous.isEmpty() && next.isEmpty()) {
       List<String> hidden = prefixes.stream().filter(this::hidesKeys).toList();
-      return hidden.isEmpty() && mayReadAny(prefixes)
-          ? ""
-          : "the token may not read the keys below " + (hidden.isEmpty() ? prefixes : hidden);
+      String message =
+          "the token may not read the keys below " + (hidden.isEmpty() ? prefixes : hidden);
+      return hidden.isEmpty() && mayReadAny()
+          ? Optional.empty()
+          : Optional.of(new Doubt(message, true));
     }
-    for (String prefix : prefixes) {
-      Optional<String> former = firstKey(previous, prefix);
-      if (former.isPresent()
-          && firstKey(next, prefix).isEmpty()
-          && (hidesKeys(prefix) || !mayReadAny(List.of(former.get())))) {
-        return "the token may no longer read the keys below " + prefix;
+    Set<String> present = next.stream().map(KvEntry::key).collect(Collectors.toSet());
+    Map<String, String> missingByFolder = new TreeMap<>();
+    previous.stream()
+        .map(KvEntry::key)
+        .filter(key -> !present.contains(key) && Kv.fitsInUrl(key))
+        .forEach(
+            key -> missingByFolder.putIfAbsent(key.substring(0, key.lastIndexOf('/') + 1), key));
+    for (String key : missingByFolder.values().stream().limit(MAX_PROBES).toList()) {
+      Transport.Response response = reads.transport().get(consistency.apply(Kv.path(key)));
+      if (response.status() == 403) {
+        return Optional.of(new Doubt("the token may no longer read the key " + key, true));
+      }
+      if (!response.isEmptyList()) {
+        return Optional.of(new Doubt("the key " + key + " or the token has just changed", false));
       }
     }
-    return "";
+    return Optional.empty();
   }
+
+  /// @param isLasting false if the next read will probably succeed
+  private record Doubt(String message, boolean isLasting) {}
 
   private boolean hidesKeys(String prefix) {
     var headers = reads.transport().get(Consistency.STALE.apply(target(prefix))).raw().headers();
@@ -212,21 +234,17 @@ public final class KvPrefixes {
   /// Consul always does before release 1.11.
   ///
   /// @return true also if the agent cannot say, as without ACLs
-  private boolean mayReadAny(List<String> keys) {
+  private boolean mayReadAny() {
     Transport transport = reads.transport();
     byte[] checks =
         Json.write(
-            keys.stream()
+            prefixes.stream()
                 .map(it -> Map.of("Resource", "key", "Segment", it, "Access", "read"))
                 .toList());
     Transport.Response response =
         transport.sendRepeatable("POST", "/v1/internal/acl/authorize", checks, transport.timeout());
     return response.status() != 200
         || response.list(check -> check.get("Allow").isTrue()).contains(true);
-  }
-
-  private static Optional<String> firstKey(List<KvEntry> entries, String prefix) {
-    return entries.stream().map(KvEntry::key).filter(key -> key.startsWith(prefix)).findFirst();
   }
 
   private static ConsulException denied(String message) {
@@ -293,9 +311,12 @@ public final class KvPrefixes {
       if (next.equals(reported)) {
         return;
       }
-      String denial = denial(last, next.entries());
-      if (!denial.isEmpty()) {
-        throw denied(denial + "; keeping the last state");
+      Doubt doubt = doubt(last, next.entries(), Consistency.DEFAULT).orElse(null);
+      if (doubt != null && doubt.isLasting()) {
+        throw denied(doubt.message() + "; keeping the last state");
+      } else if (doubt != null) {
+        self.wake();
+        return;
       }
       last = next.entries();
       reported = next;

@@ -37,6 +37,9 @@ final class BeanRefresher {
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
 
+  /// The `@RefreshScope` beans, except lazy ones that the application has never used.
+  private final Set<String> inUse = new LinkedHashSet<>();
+
   BeanRefresher(ConfigurableApplicationContext context) {
     this.context = context;
     beans = context.getBeanFactory();
@@ -46,7 +49,8 @@ final class BeanRefresher {
   ///
   /// @param names those of the properties that differ
   /// @param beans those of the `@ConfigurationProperties` beans that use them
-  record Change(Set<String> names, Set<String> beans) {}
+  /// @param formerValues what these beans have before the change
+  record Change(Set<String> names, Set<String> beans, BeanValues formerValues) {}
 
   Change change(Set<String> names, ConfigurableEnvironment before, ConfigurableEnvironment after) {
     List<ConfigurationPropertyName> properties = new ArrayList<>();
@@ -72,7 +76,15 @@ final class BeanRefresher {
             }
           }
         });
-    return new Change(names, affected);
+    var formerValues = new BeanValues();
+    for (String bean : affected) {
+      ConfigurationPropertyName prefix = prefix(bean);
+      properties.stream()
+          .filter(prefix::isAncestorOf)
+          .forEach(name ->
+              formerValues.record(beans.getBean(bean), name.subName(prefix.getNumberOfElements())));
+    }
+    return new Change(names, affected, formerValues);
   }
 
   /// Binds the affected beans, notifies the listeners, and creates the `@RefreshScope` beans again.
@@ -86,14 +98,23 @@ final class BeanRefresher {
           change.beans().forEach(rebinder::rebind);
         });
     context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), change.names()));
-    context.getBeanProvider(RefreshScope.class).forEach(RefreshScope::refreshAll);
-    // Otherwise the next request would be the first to find that a bean cannot be created.
+    context.getBeanProvider(RefreshScope.class).forEach(this::recreate);
+  }
+
+  /// Creates the beans at once. Otherwise the next request would be the first to find that one
+  /// cannot be created.
+  private void recreate(RefreshScope scope) {
     for (String name : context.getBeanDefinitionNames()) {
       BeanDefinition definition = beans.getBeanDefinition(name);
-      if (ConfigValidator.REFRESH_SCOPE.equals(definition.getScope()) && !definition.isLazyInit()) {
-        context.getBean(name);
+      // Only destroying a lazy bean shows whether it exists.
+      if (ConfigValidator.REFRESH_SCOPE.equals(definition.getScope())
+          && !inUse.contains(name)
+          && (!definition.isLazyInit() || scope.refresh(name))) {
+        inUse.add(name);
       }
     }
+    scope.refreshAll();
+    inUse.forEach(context::getBean);
   }
 
   /// Spring Cloud checks only the class of the instance, and fails if a library has wrapped that.
@@ -112,10 +133,14 @@ final class BeanRefresher {
   }
 
   private boolean binds(String bean, List<ConfigurationPropertyName> properties) {
+    ConfigurationPropertyName prefix = prefix(bean);
+    return properties.stream().anyMatch(name -> prefix.equals(name) || prefix.isAncestorOf(name));
+  }
+
+  private ConfigurationPropertyName prefix(String bean) {
     ConfigurationProperties annotation =
         beans.findAnnotationOnBean(bean, ConfigurationProperties.class, false);
-    var prefix = ConfigurationPropertyName.of(annotation == null ? "" : annotation.prefix());
-    return properties.stream().anyMatch(name -> prefix.equals(name) || prefix.isAncestorOf(name));
+    return ConfigurationPropertyName.of(annotation == null ? "" : annotation.prefix());
   }
 
   private boolean injectsChangedValue(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.client.KvEntry;
@@ -30,7 +31,9 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 /// for a start and a push alike, and removes them.
 ///
 /// @param profiles the accepted ones
-record ConfigDocuments(List<String> profiles, CloudPlatform platform) {
+/// @param placeholders resolves those in a condition, with the properties from before the import
+record ConfigDocuments(
+    List<String> profiles, CloudPlatform platform, UnaryOperator<String> placeholders) {
   private static final ConfigurationPropertyName ON_PROFILE =
       ConfigurationPropertyName.of("spring.config.activate.on-profile");
   private static final ConfigurationPropertyName ON_PLATFORM =
@@ -149,14 +152,14 @@ record ConfigDocuments(List<String> profiles, CloudPlatform platform) {
   }
 
   /// Removes a property in any spelling, and returns the elements of its list.
-  private static List<String> remove(Map<String, Object> document, ConfigurationPropertyName list) {
+  private List<String> remove(Map<String, Object> document, ConfigurationPropertyName list) {
     List<String> elements = new ArrayList<>();
     for (String key : List.copyOf(document.keySet())) {
       var name = ConfigurationPropertyName.adapt(key, '.');
       if (list.equals(name)
           || (list.isParentOf(name)
               && name.getLastElement(ConfigurationPropertyName.Form.ORIGINAL).matches("[0-9]+"))) {
-        Stream.of(String.valueOf(document.remove(key)).split(",", -1))
+        Stream.of(placeholders.apply(String.valueOf(document.remove(key))).split(",", -1))
             .map(String::strip)
             .filter(element -> !element.isEmpty())
             .forEach(elements::add);

@@ -142,6 +142,7 @@ final class ConfigRefresher
         new Session(
             settings.get().builder().onError(ConfigRefresher::log).build(),
             Executors.newSingleThreadScheduledExecutor(threads));
+    locked(() -> latest = null); // so that a refused state is tried again
     session = started;
     after(START_TIME, this::started);
     if (isWatching()) {
@@ -154,7 +155,7 @@ final class ConfigRefresher
     Session stopped = session;
     session = null;
     if (stopped != null) {
-      stopped.timer().shutdownNow();
+      locked(stopped.timer()::shutdownNow); // so that it interrupts no refresh
       stopped.client().close();
     }
   }
@@ -205,13 +206,13 @@ final class ConfigRefresher
     for (ImportedKeys keys : atStart) {
       if (keys.snapshot != null) {
         save(keys, STARTED);
-        if (!keys.snapshot.isSaved() && (latest == null || !keys.resource.isWatched)) {
-          save(keys, KvPrefixes.LATEST);
-        }
       } else if (current.keysOf(List.of(keys)).saved(STARTED).isEmpty()) {
         current.keysOf(List.of(keys)).save(STARTED, new KvSnapshot(List.of(), 0, false));
       }
     }
+    Stream.concat(accepted.stream(), unwatched.values().stream())
+        .filter(keys -> keys.snapshot != null && !keys.snapshot.isSaved())
+        .forEach(keys -> save(keys, KvPrefixes.LATEST));
     if (latest == null) {
       applySavedChanges(current);
     }
@@ -329,6 +330,7 @@ final class ConfigRefresher
     } catch (Throwable failure) {
       environment.install(before, accepted);
       try {
+        change.formerValues().restore();
         beans.refresh(change);
       } catch (Throwable again) {
         unsettled = change.names();

@@ -12,7 +12,9 @@ import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.config.StandardConfigDataResource;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.PropertyPlaceholderHelper;
 import org.springframework.util.StringUtils;
 
 /// Resolves `consul-kv:` and `consul-kv:/folder;/other` in `spring.config.import`.
@@ -52,7 +54,10 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
     return List.of(
         new ConfigImport(
             layout,
-            new ConfigDocuments(profiles.getAccepted(), platform(binder)),
+            new ConfigDocuments(
+                profiles.getAccepted(),
+                platform(binder),
+                text -> withoutPlaceholders(text, binder)),
             new ClientSettings(settings, ClientSettings.Use.CONFIG),
             settings.isOn("enabled") && settings.isOn("config.enabled"),
             !location.isOptional() && isOn(binder, "fail-fast"),
@@ -65,6 +70,18 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
     return context.getParent() != null
         && !(context.getParent() instanceof StandardConfigDataResource file
             && file.getProfile() != null);
+  }
+
+  private static String withoutPlaceholders(String text, Binder binder) {
+    return new PropertyPlaceholderHelper("${", "}", ":", '\\', true)
+        .replacePlaceholders(
+            text,
+            name -> {
+              char separator = name.contains(".") ? '.' : '_';
+              return binder
+                  .bind(ConfigurationPropertyName.adapt(name, separator), Bindable.of(String.class))
+                  .orElse(null);
+            });
   }
 
   private static CloudPlatform platform(Binder binder) {

@@ -90,6 +90,7 @@ public abstract class ConfigValueScenarios extends ImportingApplications {
     "properties, #---, spring.config.activate.on-profile=%s",
     "properties, !---, spring.profiles=%s",
     "yaml, ---, 'spring.profiles: %s'",
+    "yaml, ---, 'spring.config.activate.on-profile: ${missing:%s}'",
     "yaml, ---, 'spring: {profiles: [%s, other]}'",
     "yaml, ---, 'spring.config.activate.on-profile: [other, %s]'"
   })

@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 
 /// What an application keeps, saves and publishes when a change is bad or cannot be read.
@@ -36,6 +40,15 @@ public abstract class LastGoodConfigScenarios extends ImportingApplications {
         throw new IllegalStateException("connection refused");
       }
       return () -> {};
+    }
+  }
+
+  static class Refusing implements ApplicationRunner {
+    static volatile Callable<?> duringStart = () -> "";
+
+    @Override
+    public void run(ApplicationArguments arguments) throws Exception {
+      duringStart.call();
     }
   }
 
@@ -147,6 +160,52 @@ public abstract class LastGoodConfigScenarios extends ImportingApplications {
     useNewToken(SERVICES + " key_prefix \"config/application\" { policy = \"read\" }");
     try (var shop = start(state())) {
       assertReady(shop, 5);
+    }
+  }
+
+  @Test
+  void distinguishesADeletedKeyFromADeniedOne() throws Exception {
+    String deny = " key_prefix \"config/shop/%s/\" { policy = \"deny\" }";
+    useNewToken(SERVICES + KEYS + deny.formatted("admin"));
+    kv.transaction(put("config/shop/admin/name", "root"), put("config/shop/banner", "sale"));
+    try (var shop = start()) {
+      kv.delete("config/shop/banner");
+      awaitLog("configuration refreshed");
+      kv.transaction(put("config/shop/cart/max-items", "5"), put("config/shop/banner", "new"));
+      awaitLog("configuration refreshed");
+
+      useNewToken(SERVICES + KEYS + deny.formatted("cart"));
+      kv.put("config/shop/banner", "newer");
+      awaitLog("may no longer read the key config/shop/cart/max-items");
+      assertEquals("5", property(shop, "cart.max-items"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void reversesAChangeThatAddsAProperty(boolean lazy) throws InterruptedException {
+    try (var shop = start("spring.main.lazy-initialization=" + lazy)) {
+      assertEquals("none", shop.getBean(Banner.class).text());
+      assertReady(shop, 1);
+      kv.transaction(put("config/shop/cart/max-items", "5"), put("config/shop/banner", "explode"));
+      awaitLog("cannot create the bean scopedTarget.banner");
+      shop.getBean("consulKvConfigRefresher", Lifecycle.class).stop(); // ends the retries
+      assertEquals("none", shop.getBean(Banner.class).text());
+      assertReady(shop, 1);
+    }
+  }
+
+  @Test
+  void savesTheKeysOfAStartDuringWhichItHasRefusedAChange() {
+    kv.put("config/shop/cart/max-items", "7");
+    Refusing.duringStart =
+        () -> {
+          kv.put("config/shop/cart/max-items", "0");
+          return awaitLog("must be positive");
+        };
+    start(state(), "spring.main.sources=" + Refusing.class.getName()).close();
+    try (var shop = start(state(), NO_AGENT)) {
+      assertReady(shop, 7);
     }
   }
 
