@@ -282,19 +282,18 @@
           <version>3.5.1</version>
           <configuration>
             <archive>
-              <!-- The jars must not depend on the JDK that runs Maven, or `mvn verify` would invalidate the start-up caches of ./consul.
-                   With a toolchain, the plugin sets the last two entries. The file overrides their values, and this list fixes their order. -->
-              <manifestFile>${maven.multiModuleProjectDirectory}/.mvn/MANIFEST.MF</manifestFile>
+              <!-- The jars must not name the JDK that runs Maven, or `mvn verify` would invalidate the start-up caches of ./consul. -->
+              <manifest>
+                <addDefaultEntries>false</addDefaultEntries>
+              </manifest>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
-                <Build-Jdk-Spec/>
-                <Build-Tool-Jdk-Spec/>
               </manifestEntries>
             </archive>
           </configuration>
           <executions>
             <!-- Maven resolves a test jar even if it compiles no tests, as in `mvn compile`. So the jar exists from that phase on, and
-                 the second execution fills it. .mvn/jvm.config disables the warnings that it is empty, and attached twice. -->
+                 the second execution fills the file that the first has attached. -->
             <execution>
               <id>test-jar</id>
               <phase>${test.jar.phase}</phase>
@@ -315,6 +314,7 @@
                 <goal>test-jar</goal>
               </goals>
               <configuration>
+                <attach>false</attach>
                 <includes>
                   <include>**/*.class</include>
                 </includes>
@@ -346,6 +346,27 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.5.0</version>
+          <executions>
+            <!-- Copies nothing, but creates the directory of the test jar, which the jar plugin expects. -->
+            <execution>
+              <id>test-jar-directory</id>
+              <phase>${test.jar.phase}</phase>
+              <goals>
+                <goal>copy-resources</goal>
+              </goals>
+              <configuration>
+                <outputDirectory>${project.build.testOutputDirectory}</outputDirectory>
+                <resources>
+                  <resource>
+                    <directory>${project.build.testSourceDirectory}</directory>
+                    <excludes>
+                      <exclude>**</exclude>
+                    </excludes>
+                  </resource>
+                </resources>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -385,24 +406,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Not marked as thread-safe, but this project is built first and alone, and fills the plugin's cache of JDKs. So .mvn/jvm.config
-           disables the warning that every module would print. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <!-- Maven's own JDK if it matches. Otherwise the plugin prefers a release with long-term support, such as 25. -->
-              <version>[25,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -604,6 +607,63 @@
         </plugins>
       </build>
     </profile>
+    <!-- If Maven runs on a JDK before 25, the compiler, the tests and Javadoc use the JDK that the launcher finds. The toolchains plugin
+         could select one too, but is not marked as thread-safe, so Maven would print a warning for each module. -->
+    <profile>
+      <id>earlier-jdk</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.fork>true</maven.compiler.fork>
+        <jdk.properties>${maven.multiModuleProjectDirectory}/target/jdk.properties</jdk.properties>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>find-jdk</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>sh</executable>
+                  <arguments>
+                    <argument>.mvn/find-jdk</argument>
+                    <argument>${jdk.properties}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.3.1</version>
+            <executions>
+              <execution>
+                <id>use-jdk</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>
+                    <file>${jdk.properties}</file>
+                  </files>
+                  <encoding>UTF-8</encoding>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A later compiler may have new warnings, which must not stop a user's build. -->
     <profile>
       <id>later-jdk</id>
@@ -724,7 +784,7 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- google-java-format uses the parser of the JDK on which it runs, and Spotless ignores toolchains. So on an older JDK, Spotless
+    <!-- google-java-format uses the parser of the JDK on which it runs, and Spotless runs it inside Maven. So on an older JDK, Spotless
          starts it on the JDK that the launcher finds. That takes a second for each file, so it reads only those that differ from HEAD. -->
     <profile>
       <id>format-externally</id>
@@ -810,7 +870,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Mutation tests of -DtargetClasses; docs/internals/testing.md has the command. PIT ignores toolchains: run Maven on JDK 25. -->
+    <!-- Mutation tests of -DtargetClasses; docs/internals/testing.md has the command. PIT uses Maven's JDK: run Maven on JDK 25. -->
     <profile>
       <id>mutation</id>
       <build>

@@ -271,7 +271,8 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- The software bill of materials of the distribution. -->
+      <!-- The software bill of materials of the distribution. The plugin warns of keywords in its own JSON schema, and has no option
+           for that, so .mvn/jvm.config sets the level of its validator. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
