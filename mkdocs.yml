@@ -124,3 +124,4 @@ nav:
           - Benchmarks: internals/benchmarks.md
           - Compatibility ledger: internals/compatibility-ledger.md
           - Releasing: internals/releasing.md
+          - Scripts: internals/scripts.md
