@@ -13,19 +13,11 @@
 {{- fail (printf "server.replicas: %d of %d servers are no majority, so the cluster would stop. See \"Change the number of servers\" in docs/guides/kubernetes.md" $replicas (int .spec.replicas)) }}
 {{- end }}
 {{- $config := dig "spec" "template" "metadata" "annotations" "consul-kv/00-chart.hcl" "" . }}
-{{- $formerFiles := (lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-server" $name)).data | default dict }}
 {{- range $key, $value := pick $.Values "datacenter" "domain" }}
-{{- $line := regexFind (printf "(?m)^%s += .*$" $key) ($config | default (get $formerFiles "00-chart.hcl")) }}
+{{- $line := regexFind (printf "(?m)^%s += .*$" $key) $config }}
 {{- if and $line (not (hasSuffix (quote $value) $line)) }}
 {{- fail (printf "%s cannot change from %s, because the servers' certificates contain it. Install a new release instead" $key (regexFind "\".*" $line)) }}
 {{- end }}
-{{- end }}
-{{- if and (hasKey $formerFiles "00-chart.hcl") (or (not $config) (ne .status.currentRevision .status.updateRevision)) }}
-# The pods of chart 2.0 mount this, so it stays unchanged until an upgrade finds that all of them are replaced.
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "consul-kv.metadata" (list $ "-server" "server" dict) | nindent 2 }}
-data: {{- toYaml $formerFiles | nindent 2 }}
 {{- end }}
 {{- end }}
 ---

@@ -212,7 +212,8 @@ class NodeClaimsTest {
       String caller, String method, String target, String body, String node, String datacenter)
       throws Exception {
     var settings = new ResponseSettings(false, "", Duration.ZERO, false);
-    var origin = new RequestOrigin(node, "127.0.0.9", settings, false, 1, datacenter);
+    var origin =
+        new RequestOrigin(node, "127.0.0.9", settings, false, 1, datacenter, Optional.empty());
     var request =
         new ForwardedRequest(method, target, List.of(), Bytes.utf8(body), body.length(), origin);
     return call("api", ApiCalls.API.encodeRequest(request), keys(caller));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
@@ -94,7 +95,8 @@ class RouteTest {
     try (RunningApi api = new RunningApi()) {
       ApiDispatcher dispatcher = HttpServer.api(api.agent);
       RequestOrigin origin =
-          new RequestOrigin("node2", "", dispatcher.config().answers(), false, 1, "dc1");
+          new RequestOrigin(
+              "node2", "", dispatcher.config().answers(), false, 1, "dc1", Optional.empty());
       dispatcher
           .routes()
           .all()

@@ -12,17 +12,14 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.router.Router;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
-/// A server that is starting lacks the same methods as one of release 2.0.
 class AgentlessOutageTest {
-  @ParameterizedTest
-  @CsvSource({"2, true", "3, false"})
-  void aRegistrationIsLocalOnlyIfAServerIsOlder(String announcedVersion, boolean isLocal)
-      throws IOException {
+  /// A server that is starting has no methods yet.
+  @Test
+  void aRegistrationFailsAndIsNotLocalWhileTheServersAreStarting() throws IOException {
     var network = new TestNetwork();
-    network.add("server", "dc1", new RpcMethods(), Map.of("ckv_state", announcedVersion));
+    network.add("server", "dc1", new RpcMethods(), Map.of());
     try (var timers = new SystemTimers()) {
       var agent =
           new FakeAgent(
@@ -36,8 +33,8 @@ class AgentlessOutageTest {
         int status =
             client.put("/v1/agent/service/register", "{\"Name\":\"web\"}").answer().status();
 
-        assertThat(agent.local().service("web").isPresent()).isEqualTo(isLocal);
-        assertThat(status / 100).isEqualTo(isLocal ? 2 : 5);
+        assertThat(agent.local().service("web")).isEmpty();
+        assertThat(status / 100).isEqualTo(5);
       }
     }
   }

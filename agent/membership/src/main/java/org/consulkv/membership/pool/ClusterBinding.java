@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Each agent belongs to at most one cluster, whose id is in its tags. A server has that of its
 /// log. A client agent takes that of the first server that it sees, and saves it. Gossip about a
 /// member of another cluster is ignored, and a state exchange with one is refused. Members without
-/// the tag are admitted everywhere: new agents, and those of Consul and of release 2.0.
+/// the tag are admitted everywhere: new agents, and those of Consul.
 ///
 /// A server never changes its cluster. A client agent _moves_ when it is offered the servers of
 /// another one, and one of these holds:

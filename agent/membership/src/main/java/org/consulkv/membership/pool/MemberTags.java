@@ -43,7 +43,7 @@ public final class MemberTags {
   /// The version of the protocol on the server port. The releases 1.x lack this tag.
   private static final String PROTOCOL = "ckv_vsn";
 
-  /// The latest state version that a server supports. Servers of release 2.0 lack this tag.
+  /// The latest state version that a server supports.
   private static final String STATE_VERSION = "ckv_state";
 
   /// The id of the cluster that the member belongs to; see [ClusterBinding].
@@ -137,7 +137,7 @@ public final class MemberTags {
     return changed;
   }
 
-  /// The id of a member's cluster; empty if it has none yet, or runs Consul or release 2.0.
+  /// The id of a member's cluster; empty if it has none yet, or runs Consul.
   static String cluster(Map<String, String> tags) {
     String id = tags.getOrDefault(CLUSTER, "");
     return CLUSTER_ID.matcher(id).matches() ? id : "";

@@ -124,8 +124,7 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
     return next.get();
   }
 
-  /// No error fails the round, because servers that lack the operation look like an outage. The
-  /// check is retried with the other refused items.
+  /// No error fails the round. The check is retried with the other refused items.
   private CompletableFuture<Void> failOrElse(
       Check check, Supplier<CompletableFuture<Void>> ifMissing) {
     return catalog

@@ -152,7 +152,7 @@ public record NodeCatalog(
         });
   }
 
-  /// Does not wait for a server that can answer, because servers of release 2.0 never will.
+  /// Does not wait for a server that can answer, because a later round retries.
   @Override
   public CompletableFuture<Void> fail(Check check) {
     return writer.write(FailCheck.of(check), CallOptions.of(token.get()).withoutHolding());

@@ -53,7 +53,7 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     /// after the caller's later writes, so it must do no harm then.
     IDEMPOTENT,
     /// It is a `RetryableAction`, and is sent as a [RetryableWrite] if the cluster supports that.
-    /// Servers of release 2.0 must not have its method, because they would ignore the attempt.
+    /// To add it to a method of the previous release, use [RemoteOperation#retryableSince].
     RETRYABLE,
 
     /// It starts on a worker, because even a short request can take too long for a network thread.

@@ -12,7 +12,6 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.log.WriteAttempt;
-import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Begins the retryable writes of an agent (ADR 0860); the [RetryLoop] does the rest. The first
@@ -73,10 +72,7 @@ public final class RetryableWrites {
   private boolean permitsAttempts() {
     Survey last = survey;
     if (router.nanos() - last.untilNanos() >= 0) {
-      last =
-          new Survey(
-              router.hasSeveralServers() && !router.hasServerBefore(StateVersion.RETRYABLE_WRITES),
-              router.nanos() + SURVEY_INTERVAL.toNanos());
+      last = new Survey(router.hasSeveralServers(), router.nanos() + SURVEY_INTERVAL.toNanos());
       survey = last;
     }
     return last.permitsAttempts();

@@ -241,7 +241,7 @@ public final class Router implements AutoCloseable {
   }
 
   /// Whether gossip shows a running server of this datacenter that does not support this version of
-  /// the state. Only that tells an older server from one that is starting.
+  /// the state.
   public boolean hasServerBefore(int stateVersion) {
     return directory.servers(config.datacenter()).stream()
         .anyMatch(

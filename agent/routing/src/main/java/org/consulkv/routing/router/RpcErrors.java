@@ -6,7 +6,6 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -31,14 +30,6 @@ public final class RpcErrors {
   /// one has refused it.
   public static boolean isOutage(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof OutageException;
-  }
-
-  /// Whether no server has answered a call, and the last one lacked its method: that server is
-  /// starting, or runs an older release. Only a call [without holding][CallOptions#withoutHolding]
-  /// learns this at once.
-  public static boolean isMissingMethod(Throwable failure) {
-    return AsyncErrors.cause(failure) instanceof OutageException outage
-        && RpcMethods.isMissing(ofCall(outage));
   }
 
   /// Whether another server has received an operation, and has reported this error about it.

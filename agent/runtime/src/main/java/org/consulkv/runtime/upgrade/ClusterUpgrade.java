@@ -6,15 +6,10 @@ import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.RemoteOperation.Trait;
-import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.cluster.upgrade.UpgradeOperations;
 import org.consulkv.server.cluster.upgrade.UpgradeStatus;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.Action;
 
-/// Runs the [UpgradeOperations] on a server that has them. An HTTP request is not forwarded,
-/// because it could reach a server of release 2.0, which would answer that there is no such route.
+/// Runs the [UpgradeOperations] on a server.
 ///
 /// Threading: thread-safe.
 public record ClusterUpgrade(Cluster cluster) {
@@ -26,29 +21,10 @@ public record ClusterUpgrade(Cluster cluster) {
               .shortResult());
 
   public CompletableFuture<UpgradeStatus> status(CallOptions options) {
-    return execute(new UpgradeOperations.Status(), options);
+    return cluster.execute(new UpgradeOperations.Status(), options);
   }
 
   public CompletableFuture<UpgradeOperations.Finalized> finalizeUpgrade(CallOptions options) {
-    return execute(new UpgradeOperations.Finalize(), options);
-  }
-
-  /// Tries each server once, so that the caller does not wait for servers that lack the operation.
-  /// Only in a real outage is it repeated, and then held like any other request.
-  private <R> CompletableFuture<R> execute(Action<R> action, CallOptions options) {
-    return cluster
-        .execute(action, options.withoutHolding())
-        .exceptionallyCompose(failure -> {
-          if (RpcErrors.isMissingMethod(failure)) {
-            return CompletableFuture.failedFuture(
-                new ApiException(
-                    ErrorKind.CONFLICT,
-                    "the servers run a release before 2.1, or are still starting; upgrade them"
-                        + " first (\"consul doctor\" lists the releases)"));
-          }
-          return RpcErrors.isOutage(failure)
-              ? cluster.execute(action, options)
-              : CompletableFuture.failedFuture(failure);
-        });
+    return cluster.execute(new UpgradeOperations.Finalize(), options);
   }
 }

@@ -1,4 +1,4 @@
-/// Shows and finalizes an upgrade from any agent, also while servers run the previous release.
+/// Shows and finalizes an upgrade from any agent.
 @NullMarked
 package org.consulkv.runtime.upgrade;
 

@@ -16,7 +16,7 @@ final class BelowThreshold {
   /// @param service empty for all services and prefixes
   static List<String> read(Client client, String service) {
     try (Response response = client.get("/v1/health/thresholds").send()) {
-      // 404 is Consul or release 1.0, and 403 a blocked endpoint.
+      // 404 is Consul, and 403 a blocked endpoint.
       if (response.status() == 404 || response.status() == 403) {
         return List.of();
       }

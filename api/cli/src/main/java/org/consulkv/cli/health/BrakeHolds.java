@@ -17,7 +17,7 @@ final class BrakeHolds {
   /// @param service empty for all holds
   static List<String> read(Client client, String service) {
     try (Response response = client.get("/v1/health/removal-brake").send()) {
-      // 404 is Consul or release 1.0, and 403 a blocked endpoint.
+      // 404 is Consul, and 403 a blocked endpoint.
       if (response.status() == 404 || response.status() == 403) {
         return List.of();
       }

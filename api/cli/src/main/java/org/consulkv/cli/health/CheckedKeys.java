@@ -17,7 +17,7 @@ import org.consulkv.cli.json.JsonObject;
 /// @param index for a blocking query, which a change of any check ends too; empty for [#NONE]
 record CheckedKeys(
     List<JsonObject> named, Map<Severity, Long> counts, String index, boolean filtered) {
-  /// The keys were not requested, or the servers are those of Consul or of release 1.0.
+  /// The keys were not requested, or the servers are those of Consul.
   static final CheckedKeys NONE = new CheckedKeys(List.of(), Map.of(), "", false);
 
   /// Reads all pages.

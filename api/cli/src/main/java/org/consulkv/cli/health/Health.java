@@ -219,7 +219,7 @@ public final class Health extends ClientCommand {
               keys,
               RemovedSubjects.read(client, service));
         }
-        // Consul and release 1.0 answer 404, and a blocked endpoint 403.
+        // Consul answers 404, and a blocked endpoint 403.
         response.expect(404, 403);
       }
     }

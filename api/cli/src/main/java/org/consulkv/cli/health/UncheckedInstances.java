@@ -21,7 +21,7 @@ final class UncheckedInstances {
   static List<String> read(Client client) {
     try (Response response =
         client.get("/v1/internal/ui/agentless").param("unchecked", "").send()) {
-      // 404 is Consul or a release before 2.1, and 403 a blocked endpoint.
+      // 404 is Consul, and 403 a blocked endpoint.
       if (response.status() == 404 || response.status() == 403) {
         return List.of();
       }

@@ -61,8 +61,7 @@ public record RemoteLookup(Bytes name, int type, ZoneSettings settings, String n
     return new RemoteLookup(
         Bytes.owning(request.zone().representative(request.question()).toWireCanonical()),
         request.question().type(),
-        // A server of release 2.0 writes all names in the first domain.
-        request.zone().answering(request.question().name()).config(),
+        request.zone().config(),
         request.topic().service().isPresent() ? "" : node,
         asker == null ? Bytes.EMPTY : Bytes.owning(asker.getAddress()));
   }

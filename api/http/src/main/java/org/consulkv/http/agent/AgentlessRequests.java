@@ -28,7 +28,6 @@ import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.discovery.agentless.AgentlessOperations;
 import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
@@ -44,7 +43,6 @@ import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.agentless.AgentlessNode;
-import org.jspecify.annotations.Nullable;
 
 /// Answers the requests of the registration routes that concern agentless instances. Each becomes
 /// an operation with the client's token, which the servers authorize.
@@ -242,7 +240,7 @@ public final class AgentlessRequests {
       ApiRequest request, Instances read, QueryOptions options, Consumer<Listing<Instance>> then) {
     long stateMark = OutputBudget.PROCESS.stateMark();
     request.follow(
-        explained(read(request, read, options)),
+        read(request, read, options),
         found -> then.accept(Listing.ofReplicated(found.value(), stateMark)));
   }
 
@@ -276,17 +274,6 @@ public final class AgentlessRequests {
   private void execute(ApiRequest request, Action<Void> action, Runnable then) {
     request.markAgentless();
     action.validate();
-    request.follow(explained(cluster.execute(action, request.effectiveToken())), _ -> then.run());
-  }
-
-  private static <T extends @Nullable Object> CompletableFuture<T> explained(
-      CompletableFuture<T> call) {
-    return call.exceptionallyCompose(failure ->
-        CompletableFuture.failedFuture(
-            RpcErrors.isMissingMethod(failure)
-                ? ApiException.refused(
-                    "no server offers agentless registration: they are starting, or run a release"
-                        + " before 2.1 and need an upgrade")
-                : failure));
+    request.follow(cluster.execute(action, request.effectiveToken()), _ -> then.run());
   }
 }

@@ -7,8 +7,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.catalog.Registrant;
 
-/// The header with which a process names itself in the requests about its own instance. Unlike a
-/// parameter, agents of release 2.0 ignore it without a warning.
+/// The header with which a process names itself in the requests about its own instance.
 final class RegistrantHeader {
   private static final String NAME = "X-Consul-Registrant";
   private static final Pattern FORMAT = Pattern.compile("([1-9][0-9]{0,17})(; ?takeover)?");

@@ -16,7 +16,6 @@ import org.consulkv.http.schema.Parameter;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.cluster.upgrade.CurrentVersion;
 import org.consulkv.server.discovery.agentless.AgentlessOperations.Instance;
 import org.consulkv.server.discovery.agentless.AgentlessOperations.Instances;
@@ -102,7 +101,8 @@ public final class RegistryChoice {
     } else if (inEffect) {
       agentless.run();
     } else {
-      request.follow(isSupported(), supported -> (supported ? agentless : local).run());
+      request.follow(
+          isSupported(CallOptions.of("")), supported -> (supported ? agentless : local).run());
     }
   }
 
@@ -188,34 +188,11 @@ public final class RegistryChoice {
       permitted =
           permitted.thenCompose(_ -> cluster.read(new TtlRegistration(check.id()), options));
     }
-    request.follow(
-        permitted
-            .thenApply(_ -> true)
-            .exceptionallyCompose(failure ->
-                isFromOlderServer(failure)
-                    ? CompletableFuture.completedFuture(true)
-                    : CompletableFuture.failedFuture(failure)),
-        _ -> register.run());
+    request.follow(permitted.thenApply(_ -> true), _ -> register.run());
   }
 
   private static Permission toWrite(Instance instance) {
     return AgentPermissions.toWriteService(instance.service().name());
-  }
-
-  /// A server that is starting lacks the methods too.
-  private boolean isFromOlderServer(Throwable failure) {
-    return RpcErrors.isMissingMethod(failure)
-        && cluster.router().hasServerBefore(StateVersion.AGENTLESS);
-  }
-
-  /// The first call does not wait, because servers of release 2.0 look like an outage.
-  private CompletableFuture<Boolean> isSupported() {
-    CallOptions options = CallOptions.of("");
-    return isSupported(options.withoutHolding())
-        .exceptionallyCompose(failure ->
-            isFromOlderServer(failure)
-                ? CompletableFuture.completedFuture(false)
-                : isSupported(options));
   }
 
   private CompletableFuture<Boolean> isSupported(CallOptions options) {

@@ -16,7 +16,7 @@ import org.consulkv.server.engine.log.TermPosition;
 /// @param applied for release 2.1, as in the header
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
 ///   stream
-/// @param header a state that includes the response; empty if either agent runs release 2.0
+/// @param header a state that includes the response; empty if the attempt was refused
 /// @param position for the next attempt; empty unless the request had one
 /// @param isRefused whether the attempt had no effect, and there is no response
 public record ForwardedResponse(

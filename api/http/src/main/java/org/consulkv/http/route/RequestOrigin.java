@@ -16,7 +16,7 @@ import org.consulkv.server.engine.gateway.Envelope;
 /// @param hops how often the request was forwarded
 /// @param datacenter that of the agent
 /// @param seen the latest state of the datacenter that the request reads, as the agents on its way
-///   have seen it; empty if the sender runs release 2.0
+///   have seen it; empty if the message lacks it
 public record RequestOrigin(
     String node,
     String client,
@@ -32,17 +32,6 @@ public record RequestOrigin(
   /// Limits `hops`, so that the count of another agent cannot overflow.
   public RequestOrigin {
     hops = Math.clamp(Integer.toUnsignedLong(hops), 0, Byte.MAX_VALUE);
-  }
-
-  /// An origin as release 2.0 sends it.
-  public RequestOrigin(
-      String node,
-      String client,
-      ResponseSettings settings,
-      boolean onlyLeader,
-      int hops,
-      String datacenter) {
-    this(node, client, settings, onlyLeader, hops, datacenter, Optional.empty());
   }
 
   /// The origin of a request that this agent forwards.
@@ -70,8 +59,7 @@ public record RequestOrigin(
   ///
   /// @param local the datacenter of this server
   Envelope.Sender sender(String local) {
-    Envelope.Sender agent = Envelope.Sender.agent(seenIndex(local));
-    return seen.isPresent() ? agent : agent.endingStaleWaits(_ -> false);
+    return Envelope.Sender.agent(seenIndex(local));
   }
 
   /// Replaces the node and datacenter that a caller claims by those that it may act for. Every

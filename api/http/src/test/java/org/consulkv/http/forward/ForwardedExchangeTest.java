@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.TestNetwork;
 import org.consulkv.http.listener.Response;
@@ -42,7 +43,9 @@ class ForwardedExchangeTest {
   @Test
   void refusesAPaddedAddressOfTheClient() {
     var settings = new ResponseSettings(false, "", Duration.ZERO, false);
-    var origin = new RequestOrigin("n1", "::1%" + "0".repeat(100_000), settings, false, 1, "dc1");
+    var origin =
+        new RequestOrigin(
+            "n1", "::1%" + "0".repeat(100_000), settings, false, 1, "dc1", Optional.empty());
 
     assertThatThrownBy(() -> ReceivedExchange.address(origin))
         .hasMessageContaining("malformed address");
@@ -77,7 +80,7 @@ class ForwardedExchangeTest {
 
   private ForwardedExchange exchange(String method, String target) {
     var settings = new ResponseSettings(false, "", Duration.ZERO, false);
-    var origin = new RequestOrigin("n1", "", settings, false, 1, "dc1");
+    var origin = new RequestOrigin("n1", "", settings, false, 1, "dc1", Optional.empty());
     return new ForwardedExchange(
         new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin),
         loop,

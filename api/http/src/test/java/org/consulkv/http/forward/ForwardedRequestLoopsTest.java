@@ -124,7 +124,7 @@ class ForwardedRequestLoopsTest {
 
   private void send(String method, int bodyBytes, boolean isToLeader) {
     var settings = new ResponseSettings(false, "", Duration.ZERO, false);
-    var origin = new RequestOrigin("", "", settings, isToLeader, 1, "dc1");
+    var origin = new RequestOrigin("", "", settings, isToLeader, 1, "dc1", Optional.empty());
     Bytes body = Bytes.owning(new byte[bodyBytes]);
     var request = new ForwardedRequest(method, "/v1/kv/a", List.of(), body, bodyBytes, origin);
     Bytes encoded = ApiCalls.API.encodeRequest(request);

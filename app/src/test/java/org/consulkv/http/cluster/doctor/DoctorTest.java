@@ -210,12 +210,6 @@ class DoctorTest extends ExaminedCluster {
               t.upgrade.put("StateVersion", 2);
             }),
         new Case(
-            "warning agentless-inactive c: the leader runs an older release",
-            t -> {
-              t.own.put("Agentless", true);
-              t.refused.put("operator/upgrade", 409);
-            }),
-        new Case(
             "warning alerts-not-delivered alerts: refused",
             t ->
                 t.share(t.server(0), t.server(1))
@@ -262,9 +256,6 @@ class DoctorTest extends ExaminedCluster {
   @Test
   void doesNotAdviseToFinalizeWhileServersRunAnOlderRelease() {
     upgrade.put("StateVersion", 1).put("Finalized", false);
-    assertThat(run()).as(out).isZero();
-
-    refused.put("operator/upgrade", 409);
     assertThat(run()).as(out).isZero();
   }
 

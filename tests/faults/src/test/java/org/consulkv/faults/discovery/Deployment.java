@@ -164,12 +164,6 @@ final class Deployment implements AutoCloseable {
     return agents.getLast();
   }
 
-  /// Whether it runs a real build of the previous release, which lacks later corrections.
-  static boolean runsOlderBuild(Node agent) {
-    Path executable = agent.settings().distribution().executable();
-    return !executable.equals(Distribution.current().executable());
-  }
-
   static String name(Node agent) {
     return agent.settings().name();
   }

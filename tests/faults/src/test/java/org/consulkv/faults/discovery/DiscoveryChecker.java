@@ -390,19 +390,10 @@ public final class DiscoveryChecker implements AutoCloseable {
     List<CompletableFuture<Verdict>> verdicts =
         observers.stream()
             .filter(it -> reachability.reachesLeader(it.agent(), it.subject().datacenter()))
-            .filter(it -> !isAliasOfOlderRelease(it))
             .map(
                 it -> CompletableFuture.supplyAsync(() -> await(it, expected, startNanos), threads))
             .toList();
     return verdicts.stream().map(CompletableFuture::join).toList();
-  }
-
-  /// In release 2.0, the alias of a service ignores a failure of that service's node. The agent
-  /// evaluates a target on its own node, and a server evaluates the others.
-  private boolean isAliasOfOlderRelease(Observer observer) {
-    return observer.lookup() == Lookup.ALIAS_CHECKS
-        && (Deployment.runsOlderBuild(observer.agent())
-            || deployment.servers().stream().anyMatch(Deployment::runsOlderBuild));
   }
 
   private static Verdict await(

@@ -335,10 +335,6 @@ final class Instance implements AutoCloseable {
             : Stream.empty();
     List<Node> agents = Stream.concat(Stream.of(first), others).distinct().toList();
     JavaProgram former = program;
-    if (former != null && Deployment.runsOlderBuild(first)) {
-      former.close(); // release 2.0 would let both share the instance
-      former = null;
-    }
     program = new JavaProgram(deployment.javaClient(agents, "", secret()));
     port = FreePort.next();
     ports.add(port);

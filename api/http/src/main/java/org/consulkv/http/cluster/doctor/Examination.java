@@ -29,7 +29,6 @@ final class Examination {
       """;
 
   private static final int UNHEALTHY = 429;
-  private static final int OLDER_SERVERS = 409;
 
   private final Function<String, CompletableFuture<Reply>> api;
   private final Report report;
@@ -47,8 +46,7 @@ final class Examination {
   /// @param leader its address, or an empty text if the servers know none
   /// @param servers the elements of `/v1/operator/vitals`
   /// @param health autopilot's view
-  /// @param upgrade the response of `/v1/operator/upgrade`, which has the state version. It has no
-  ///   fields if the leader runs an older release.
+  /// @param upgrade the response of `/v1/operator/upgrade`, which has the state version.
   /// @param conflicts those of the agent and of the catalog
   /// @param peers the Raft group as a server sees it, if there is no leader and none was examined
   /// @param leaderError why the agent could not ask a server for the leader
@@ -155,14 +153,9 @@ final class Examination {
         : List.of();
   }
 
-  /// A refusal is not reported, because the report has its cause already: a missing permission, or
-  /// servers that run an older release.
+  /// A refusal is not reported, because the report has its cause already: a missing permission.
   private Optional<Fact> upgrade(Reply reply) {
-    return switch (reply.status()) {
-      case 403 -> Optional.empty();
-      case OLDER_SERVERS -> Optional.of(Fact.NONE);
-      default -> read("the state version", "", reply);
-    };
+    return reply.status() == 403 ? Optional.empty() : read("the state version", "", reply);
   }
 
   /// Asks only where a request with the same permission has succeeded, so no gap is reported twice.

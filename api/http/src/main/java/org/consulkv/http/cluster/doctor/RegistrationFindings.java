@@ -82,13 +82,10 @@ record RegistrationFindings(Report report) {
             WARNING,
             Problem.AGENTLESS_INACTIVE,
             agent.text("Node")
-                + ": "
-                + (version == 0
-                    ? "the leader runs an older release"
-                    : "the state has version "
-                        + version
-                        + ", and the setting needs "
-                        + StateVersion.AGENTLESS));
+                + ": the state has version "
+                + version
+                + ", and the setting needs "
+                + StateVersion.AGENTLESS);
       }
     }
   }

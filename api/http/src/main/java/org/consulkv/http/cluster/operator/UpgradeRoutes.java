@@ -23,7 +23,6 @@ public record UpgradeRoutes(ClusterUpgrade upgrade) {
             "readUpgradeStatus",
             "Read the state version, and the versions that the servers support",
             ApiType.UPGRADE_STATUS)
-        .documentsStatus(409)
         .answeredBy(Placement.DATACENTER);
     routes
         .at("/v1/operator/upgrade/finalize")

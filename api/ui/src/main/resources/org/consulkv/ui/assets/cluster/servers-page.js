@@ -144,7 +144,7 @@ function reachability({ alive, total }) {
 /**
  * @param {{ Servers: Record<string, Server>, Leader: string, FailureTolerance: number }} state
  * @param {Agent[]} agents only those whose nodes the token may read
- * @param {Upgrade | null | undefined} upgrade missing while the servers run a release before 2.1
+ * @param {Upgrade | null | undefined} upgrade missing if it could not be read
  */
 function servers({ Servers, Leader, FailureTolerance }, agents, upgrade) {
   const rows = Object.values(Servers).sort(

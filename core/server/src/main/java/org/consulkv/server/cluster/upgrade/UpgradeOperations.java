@@ -9,8 +9,7 @@ import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.json.JsonMapping;
 
-/// Shows and finalizes an upgrade. Any server runs these operations, because the leader may be one
-/// of the servers that have not been upgraded, and does not know them.
+/// Shows and finalizes an upgrade. Any server runs these operations.
 public final class UpgradeOperations {
   private UpgradeOperations() {}
 

@@ -28,8 +28,8 @@ public final class WriteAttempts {
     this.cluster = cluster;
   }
 
-  /// The position for a new attempt; [TermPosition#NONE] while a server of release 2.0 could be in
-  /// the cluster, because it would apply the command in any term.
+  /// The position for a new attempt; [TermPosition#NONE] while the state is not valid, or its
+  /// version is too old for attempts.
   public TermPosition position() {
     long term = term();
     return term == 0
