@@ -30,7 +30,13 @@ final class Storms {
     String token = api.put("acl/token", "{'ExpirationTTL':'2m','Policies':[{'Name':'soak'}]}");
     List<Integer> ports = cluster.agents().stream().map(agent -> agent.ports().http()).toList();
     String prefix = "kv/held/" + round + "/";
-    try (var heartbeats = new Heartbeats(ports, acquireLocks(prefix))) {
+    List<String> sessions = createSessions();
+    List<String> renewals =
+        sessions.stream()
+            .map(id -> "/v1/session/renew/" + id + "?token=" + Agent.ROOT_TOKEN)
+            .toList();
+    try (var heartbeats = new Heartbeats(ports, renewals)) {
+      acquireLocks(prefix, sessions);
       RetryStorm storm = RetryStorm.run(ports, Api.field(token, "SecretID"));
       String name = "the storm of round " + round;
       if (!storm.recovered()) {
@@ -43,18 +49,26 @@ final class Storms {
     }
   }
 
-  /// Returns the paths that renew the sessions. The key of a lock is deleted with its session.
-  private List<String> acquireLocks(String prefix) throws IOException {
-    api.put(prefix + "marker?ttl=10m", ""); // so that the list is never answered with 404
-    List<String> renewals = new ArrayList<>();
+  /// The key of a lock is deleted with its session.
+  private List<String> createSessions() throws IOException {
+    List<String> sessions = new ArrayList<>();
     for (int i = 0; i < LOCKS; i++) {
-      String session =
+      sessions.add(
           Api.field(
-              api.put("session/create", "{'TTL':'10s','Behavior':'delete','NodeChecks':[]}"), "ID");
-      api.put(prefix + i + "?acquire=" + session, "");
-      renewals.add("/v1/session/renew/" + session + "?token=" + Agent.ROOT_TOKEN);
+              api.put("session/create", "{'TTL':'10s','Behavior':'delete','NodeChecks':[]}"),
+              "ID"));
     }
-    return renewals;
+    return sessions;
+  }
+
+  /// Renews each session first, so that one which expires before its heartbeats start fails the
+  /// preparation, and does not count as lost in the storm.
+  private void acquireLocks(String prefix, List<String> sessions) throws IOException {
+    api.put(prefix + "marker?ttl=10m", ""); // so that the list is never answered with 404
+    for (String session : sessions) {
+      api.put("session/renew/" + session, "");
+      api.put(prefix + session + "?acquire=" + session, "");
+    }
   }
 
   private void requireLocks(String prefix, String storm) throws IOException {
