@@ -225,6 +225,12 @@
         </dependency>
         <dependency>
           <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-jackson</artifactId>
+          <version>${spring-boot.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-webflux</artifactId>
           <version>${spring-boot.version}</version>
           <scope>test</scope>
