@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.consulkv.benchmarks.load.Heartbeats;
 import org.consulkv.benchmarks.load.RetryStorm;
 
@@ -44,8 +45,12 @@ final class Storms {
       }
       cluster.await("the locks after " + name, () -> requireLocks(prefix, name));
       summaries.append(
-          "Storm of round %s: %s; renewals: %s\n"
-              .formatted(round, storm.summary(), heartbeats.finish()));
+          String.format(
+              Locale.ROOT,
+              "Storm of round %s: %s; renewals: %s\n",
+              round,
+              storm.summary(),
+              heartbeats.finish()));
     }
   }
 
