@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -362,6 +361,7 @@ final class ConfigRefresher
     }
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failure
   private void after(Duration delay, Runnable step) {
     Session current = session;
     if (current == null) {
@@ -375,7 +375,7 @@ final class ConfigRefresher
             log(e);
           }
         };
-    Future<?> unused = current.timer().schedule(reporting, delay.toMillis(), TimeUnit.MILLISECONDS);
+    current.timer().schedule(reporting, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void locked(Runnable step) {
