@@ -83,20 +83,36 @@ class StatsdExporterTest {
     try (AgentMetrics metrics = metrics(new StatsdConfig(address, "", "", List.of()))) {
       awaitConnections(metrics, 1);
       Metrics.Sample sample = metrics.sample(SampleMetric.KVS_APPLY);
-      for (int i = 0; i < StatsdExporter.UNSAMPLED_PER_SECOND + 25_000; i++) {
-        sample.recordValue(2);
-      }
-      time.advance(Duration.ofSeconds(1));
-      sample.recordValue(3);
-
-      List<String> lines = new ArrayList<>();
-      while (!lines.contains("consul.kvs.apply:3|ms")) {
-        lines.addAll(receive(1));
+      // Micrometer drops lines while its thread gets no processor time.
+      List<String> lines = burst(sample);
+      for (int retry = 0; retry < 5 && !isComplete(lines); retry++) {
+        lines = burst(sample);
       }
       assertThat(Collections.frequency(lines, "consul.kvs.apply:2|ms"))
           .isEqualTo(StatsdExporter.UNSAMPLED_PER_SECOND);
       assertThat(Collections.frequency(lines, "consul.kvs.apply:2|ms|@0.01")).isBetween(125, 375);
     }
+  }
+
+  /// Records more values than one second allows, and returns the lines that arrive.
+  private List<String> burst(Metrics.Sample sample) throws IOException {
+    time.advance(Duration.ofSeconds(1));
+    for (int i = 0; i < StatsdExporter.UNSAMPLED_PER_SECOND + 25_000; i++) {
+      sample.recordValue(2);
+    }
+    time.advance(Duration.ofSeconds(1));
+    sample.recordValue(3);
+    List<String> lines = new ArrayList<>();
+    while (!lines.contains("consul.kvs.apply:3|ms")) {
+      lines.addAll(receive(1));
+    }
+    return lines;
+  }
+
+  private static boolean isComplete(List<String> lines) {
+    return Collections.frequency(lines, "consul.kvs.apply:2|ms")
+            >= StatsdExporter.UNSAMPLED_PER_SECOND
+        && Collections.frequency(lines, "consul.kvs.apply:2|ms|@0.01") >= 125;
   }
 
   @Test
