@@ -17,9 +17,9 @@ final class GuardFlags {
       With -guard, the command watches the service after the write. If a passing
       instance fails or refuses the change, it restores the former values, unless
       somebody has changed them again, and fails. The bake time starts when all
-      instances of "consul services run -config" or the Spring starter have loaded the
-      change. Ctrl-C undoes nothing. The token needs service:read and node:read for all
-      instances.
+      instances of "consul services run -config" or the Spring starter have loaded
+      the change. Ctrl-C undoes nothing. The token needs service:read and node:read
+      for all instances.
       """;
 
   private final FlagSet flags;
