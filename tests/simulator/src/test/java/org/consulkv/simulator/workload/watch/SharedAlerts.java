@@ -1,10 +1,14 @@
 package org.consulkv.simulator.workload.watch;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.machine.World;
 import org.consulkv.simulator.workload.Caller;
@@ -14,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The servers share a watch of all failures, while checks fail and the receiver is sometimes away.
 /// Each failure in the activity log must arrive, and first arrivals must be in order. One may be
-/// missing only after a restore, with a notice of a gap (ADR 0920).
+/// missing only after a restore or its eviction, with a notice of a gap (ADR 0920).
 public final class SharedAlerts implements Workload {
   private @Nullable AlertReceiver receiver;
   private long startId;
@@ -93,8 +97,7 @@ public final class SharedAlerts implements Workload {
     AlertReceiver alerts = Objects.requireNonNull(receiver);
     alerts.startWatches();
     operator.require(failure(++failures));
-    JsonNode log =
-        operator.require(Request.get("/v1/activity?limit=10000&after=" + startId)).json();
+    JsonNode log = readLog(operator);
     long lastRestore =
         log.path("Rows")
             .valueStream()
@@ -108,10 +111,29 @@ public final class SharedAlerts implements Workload {
             .filter(row -> row.path("Failure").asBoolean() && row.path("Key").asText().isEmpty())
             .map(row -> row.path("ID").asLong())
             .toList();
+    // With a short max_age, rows are evicted even while the sender catches up.
+    Supplier<List<Long>> missing =
+        () -> {
+          boolean hasGap = !alerts.rowsOfKind("gap").isEmpty();
+          Set<Long> retained =
+              readLog(operator)
+                  .path("Rows")
+                  .valueStream()
+                  .map(row -> row.path("ID").asLong())
+                  .collect(toSet());
+          Set<Long> arrived = Set.copyOf(ids(alerts));
+          return expected.stream()
+              .filter(id -> !arrived.contains(id))
+              .filter(id -> !hasGap || (id >= lastRestore && retained.contains(id)))
+              .toList();
+        };
     operator.await(
-        "the last alert",
+        "the alerts",
         Duration.ofMinutes(2),
-        () -> Optional.of("it is missing").filter(_ -> !ids(alerts).contains(expected.getLast())));
+        () ->
+            Optional.of(missing.get())
+                .filter(ids -> !ids.isEmpty())
+                .map(ids -> ids + " are missing"));
     alerts.stop();
 
     World world = operator.world();
@@ -119,13 +141,8 @@ public final class SharedAlerts implements Workload {
     world.check(
         first.equals(first.stream().sorted().toList()), "alerts are out of order: %s", first);
     boolean hasGap = !alerts.rowsOfKind("gap").isEmpty();
-    boolean hasEvicted = log.path("Gap").asBoolean();
+    boolean hasEvicted = readLog(operator).path("Gap").asBoolean();
     world.check(!hasGap || lastRestore != 0 || hasEvicted, "a gap without a cause was reported");
-    List<Long> missing =
-        expected.stream()
-            .filter(id -> !first.contains(id) && !(hasGap && id < lastRestore))
-            .toList();
-    world.check(missing.isEmpty(), "the alerts %s have not arrived", missing);
     if (first.size() < ids(alerts).size()) {
       world.reached(Situation.ALERT_REPEATED);
     }
@@ -136,6 +153,10 @@ public final class SharedAlerts implements Workload {
       world.reached(Situation.RESTORED_POSITION_REPORTED);
     }
     operator.sleep(Duration.ofSeconds(15));
+  }
+
+  private JsonNode readLog(Caller operator) {
+    return operator.require(Request.get("/v1/activity?limit=10000&after=" + startId)).json();
   }
 
   private static List<Long> ids(AlertReceiver alerts) {
