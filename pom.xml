@@ -616,7 +616,7 @@
       </activation>
       <properties>
         <maven.compiler.fork>true</maven.compiler.fork>
-        <jdk.properties>${maven.multiModuleProjectDirectory}/target/jdk.properties</jdk.properties>
+        <jdk.properties>${project.build.directory}/jdk.properties</jdk.properties>
       </properties>
       <build>
         <plugins>
@@ -626,13 +626,13 @@
             <executions>
               <execution>
                 <id>find-jdk</id>
-                <inherited>false</inherited>
                 <phase>validate</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
                 <configuration>
                   <executable>sh</executable>
+                  <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
                   <arguments>
                     <argument>.mvn/find-jdk</argument>
                     <argument>${jdk.properties}</argument>

@@ -41,8 +41,7 @@ public interface Registration extends Subscription {
   /// more heartbeats, and closing it leaves the other instance as it is. The client's error handler
   /// gets a [ConsulException] with the status 409 once. Does not block.
   ///
-  /// Agents of Consul and of consul-kv 2.0 do not report this. There, both processes share the
-  /// instance.
+  /// Agents of Consul do not report this. There, both processes share the instance.
   default boolean isReplaced() {
     return false;
   }

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 /// raises the state version.
 ///
 /// Each request names this registration by the time of its start. If a later process has the ID,
-/// the agent refuses the request with status 409, and the task ends for good. Agents of release 2.0
-/// and of Consul ignore the header.
+/// the agent refuses the request with status 409, and the task ends for good. Agents of Consul
+/// ignore the header.
 ///
 /// A presence request is also a heartbeat. Because it follows a call of the health check on the
 /// same thread, it cannot keep an instance passing whose health check hangs.

@@ -67,8 +67,7 @@ public final class LocalCopyRemoval {
         "local_copy_removal", timers, Backoff.fixed(PERIOD), _ -> removal.run());
   }
 
-  /// Retries an outage without a warning, because anti-entropy already logs one. Servers of release
-  /// 2.0 look like an outage too.
+  /// Retries an outage without a warning, because anti-entropy already logs one.
   private CompletableFuture<Duration> run() {
     List<String> ids =
         state.services().stream()

@@ -63,13 +63,11 @@ public final class UpgradeStatus extends ClientCommand {
             + ".";
   }
 
-  /// Sends a request to a route that agents before 2.1 do not have.
+  /// Sends a request to a route that Consul's agents do not have.
   static JsonObject send(Request request) {
     try (Response response = request.send()) {
       if (response.status() == 404) {
-        throw new ClientError(
-            "the agent, or a server that it has asked, runs a release before 2.1; upgrade it"
-                + " first");
+        throw new ClientError("this command needs an agent of consul-kv 2.1 or later");
       }
       response.expect(200);
       return response.requiredObject();

@@ -71,7 +71,7 @@ class OperatorReportsTest {
 
     assertThat(shell.run("operator", "upgrade", "finalize")).isOne();
 
-    assertThat(shell.err()).contains("runs a release before 2.1; upgrade it first");
+    assertThat(shell.err()).contains("needs an agent of consul-kv 2.1 or later");
   }
 
   @Test
