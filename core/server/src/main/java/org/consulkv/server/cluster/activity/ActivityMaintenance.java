@@ -27,6 +27,8 @@ import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.activity.ActivityRetention;
 import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.activity.Servers;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.WatchSet;
 
 /// The leader's part in the activity log: stores its limits, records elections and changes of the
@@ -182,10 +184,15 @@ public final class ActivityMaintenance {
   /// @param leaderless zero if it has not answered, or was restarted
   private record Witness(String name, boolean hasAnswered, Duration leaderless) {}
 
+  /// Also asks a member that counts as failed: after a restart, it can vote before gossip knows it.
   private CompletableFuture<Witness> ask(String id, List<ClusterMember> pool, long term) {
-    var absent = new Witness(nameOf(id, pool).orElse(id), false, Duration.ZERO);
+    String name =
+        nameOf(id, pool)
+            .or(() -> CatalogQueries.nodeById(state.get(), WatchSet.NONE, id).map(Node::name))
+            .orElse(id);
+    var absent = new Witness(name, false, Duration.ZERO);
     return pool.stream()
-        .filter(server -> server.isAlive() && server.id().equals(id))
+        .filter(server -> server.id().equals(id))
         .findFirst()
         .map(server ->
             peers
@@ -200,8 +207,10 @@ public final class ActivityMaintenance {
   }
 
   /// The least time counts, because a server that was cut off has lacked a leader for longer than
-  /// the cluster.
+  /// the cluster. Unless a majority has answered, none is named as absent, because some of the
+  /// silent ones have elected this leader.
   private static ActivityCommand summarize(Servers now, List<Witness> voters) {
+    boolean hasMajority = 2 * voters.stream().filter(Witness::hasAnswered).count() > voters.size();
     Duration leaderless =
         voters.stream()
             .map(Witness::leaderless)
@@ -211,7 +220,7 @@ public final class ActivityMaintenance {
     String remark =
         Stream.of(
                 names("restarted", voters, it -> it.hasAnswered && it.leaderless.isZero()),
-                names("not back yet", voters, it -> !it.hasAnswered))
+                names("not back yet", voters, it -> hasMajority && !it.hasAnswered))
             .flatMap(Optional::stream)
             .collect(Collectors.joining("; "));
     return new ActivityCommand.RecordServers(now, leaderless.toMillis(), remark);

@@ -37,6 +37,22 @@ class ActivityMaintenanceTest {
   }
 
   @Test
+  void callsNoVoterAbsentThatMayHaveElectedIt() {
+    test.log.addPeer("b", true);
+    test.log.addPeer("c", true);
+    var earlier = new ActivityCommand.RecordServers(new Servers("b", 0, "a, b, c"), 0);
+    test.server.writes().propose(earlier).join();
+
+    test.time.advance(Duration.ofSeconds(6));
+
+    assertThat(status().servers().leader()).isNotEqualTo("b");
+    assertThat(Activity.after(test.store.snapshot(), 0, WatchSet.NONE))
+        .toIterable()
+        .isNotEmpty()
+        .noneMatch(row -> row.toString().contains("not back yet"));
+  }
+
+  @Test
   void storesTheLimitsOfThisLeader() {
     test.server.writes().propose(new ActivityCommand.Configure(ActivityRetention.OFF)).join();
 
