@@ -143,6 +143,31 @@ meth public <%0 extends java.lang.Object> org.consulkv.client.ConfigSource withC
 supr java.lang.Object
 hfds converters,folders
 
+CLSS public final org.consulkv.client.ConfigStatus
+cons public init(java.util.List<java.lang.String>,java.lang.String,long,org.consulkv.client.ConfigStatus$Refusal)
+innr public final static Refusal
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.lang.String version()
+meth public java.util.List<java.lang.String> prefixes()
+meth public long index()
+meth public org.consulkv.client.ConfigStatus$Refusal refusal()
+supr java.lang.Record
+hfds MAX_REASON_LENGTH,index,prefixes,refusal,version
+
+CLSS public final static org.consulkv.client.ConfigStatus$Refusal
+ outer org.consulkv.client.ConfigStatus
+cons public init(java.lang.String,long,java.lang.String)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.lang.String reason()
+meth public java.lang.String version()
+meth public long index()
+supr java.lang.Record
+hfds index,reason,version
+
 CLSS public final !enum org.consulkv.client.Consistency
 fld public final static org.consulkv.client.Consistency CONSISTENT
 fld public final static org.consulkv.client.Consistency DEFAULT
@@ -192,10 +217,12 @@ hfds MAX_PORT,addresses,basicAuth,environment,http,onError,scope,stateDirectory,
 
 CLSS public final org.consulkv.client.ConsulException
 innr public final static !enum Kind
+meth public boolean mayHaveApplied()
 meth public int status()
+meth public java.lang.String errorKind()
 meth public org.consulkv.client.ConsulException$Kind kind()
 supr java.lang.RuntimeException
-hfds CONNECTION_LIMIT,MAX_CAUSES,TOO_MANY_REQUESTS,kind,retryAfter,status
+hfds CONNECTION_LIMIT,KIND_HEADER,MAX_CAUSES,TOO_MANY_REQUESTS,effect,errorKind,isOverload,kind,likelyKind,retryAfter,status
 
 CLSS public final static !enum org.consulkv.client.ConsulException$Kind
  outer org.consulkv.client.ConsulException
@@ -383,12 +410,28 @@ supr java.lang.Object
 hfds dependsOnAgent,fields,verb
 
 CLSS public final org.consulkv.client.KvPrefixes
+fld public final static java.lang.String LATEST = ""
 meth public java.util.List<org.consulkv.client.KvEntry> load()
+meth public java.util.Optional<org.consulkv.client.KvSnapshot> saved(java.lang.String)
+meth public org.consulkv.client.KvSnapshot snapshot()
+meth public org.consulkv.client.Subscription follow(java.util.List<org.consulkv.client.KvEntry>,java.util.function.Consumer<? super org.consulkv.client.KvSnapshot>)
 meth public org.consulkv.client.Subscription watch(java.util.List<org.consulkv.client.KvEntry>,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
 meth public org.consulkv.client.Subscription watch(java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
+meth public void save(java.lang.String,org.consulkv.client.KvSnapshot)
 supr java.lang.Object
-hfds prefixes,reads,stateName,targets,transaction
-hcls Follower,Snapshot
+hfds MAX_PROBES,prefixes,reads,targets,transaction
+hcls Doubt,Follower
+
+CLSS public final org.consulkv.client.KvSnapshot
+cons public init(java.util.List<org.consulkv.client.KvEntry>,long,boolean)
+meth public boolean isSaved()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.util.List<org.consulkv.client.KvEntry> entries()
+meth public long index()
+supr java.lang.Record
+hfds entries,index,isSaved
 
 CLSS public final org.consulkv.client.LoadBalancer
 innr public abstract interface static Call
@@ -414,11 +457,13 @@ CLSS public final static org.consulkv.client.LoadBalancer$Options
  outer org.consulkv.client.LoadBalancer
 cons public init(java.lang.String,int,java.time.Duration,java.time.Duration,java.time.Duration)
 cons public init(java.lang.String,int,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration)
+cons public init(java.lang.String,int,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,java.time.Duration,int)
 fld public final static org.consulkv.client.LoadBalancer$Options DEFAULT
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
 meth public int failureLimit()
+meth public int maxEjectionPercent()
 meth public java.lang.String zone()
 meth public java.time.Duration ejectionTime()
 meth public java.time.Duration emptyGracePeriod()
@@ -430,11 +475,12 @@ meth public org.consulkv.client.LoadBalancer$Options withEjectionTime(java.time.
 meth public org.consulkv.client.LoadBalancer$Options withEmptyGracePeriod(java.time.Duration)
 meth public org.consulkv.client.LoadBalancer$Options withFailureLimit(int)
 meth public org.consulkv.client.LoadBalancer$Options withIdleTimeout(java.time.Duration)
+meth public org.consulkv.client.LoadBalancer$Options withMaxEjectionPercent(int)
 meth public org.consulkv.client.LoadBalancer$Options withSlowStart(java.time.Duration)
 meth public org.consulkv.client.LoadBalancer$Options withStallTime(java.time.Duration)
 meth public org.consulkv.client.LoadBalancer$Options withZone(java.lang.String)
 supr java.lang.Record
-hfds ejectionTime,emptyGracePeriod,failureLimit,idleTimeout,maxEjectionTime,slowStart,stallTime,zone
+hfds ejectionTime,emptyGracePeriod,failureLimit,idleTimeout,maxEjectionPercent,maxEjectionTime,slowStart,stallTime,zone
 
 CLSS public final org.consulkv.client.Locks
 innr public abstract interface static LeaderListener
@@ -524,6 +570,7 @@ CLSS public final static org.consulkv.client.Registration$Options
  outer org.consulkv.client.Registration
 cons public init(java.time.Duration,java.time.Duration,java.util.function.BooleanSupplier)
 cons public init(java.time.Duration,java.time.Duration,java.util.function.BooleanSupplier,org.consulkv.client.Registration$HttpCheck)
+cons public init(java.time.Duration,java.time.Duration,java.util.function.BooleanSupplier,org.consulkv.client.Registration$HttpCheck,java.util.function.Supplier<org.consulkv.client.ConfigStatus>)
 fld public final static org.consulkv.client.Registration$Options DEFAULT
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
@@ -531,13 +578,15 @@ meth public final java.lang.String toString()
 meth public java.time.Duration drain()
 meth public java.time.Duration ttl()
 meth public java.util.function.BooleanSupplier health()
+meth public java.util.function.Supplier<org.consulkv.client.ConfigStatus> configStatus()
 meth public org.consulkv.client.Registration$HttpCheck httpCheck()
+meth public org.consulkv.client.Registration$Options withConfigStatus(java.util.function.Supplier<org.consulkv.client.ConfigStatus>)
 meth public org.consulkv.client.Registration$Options withDrain(java.time.Duration)
 meth public org.consulkv.client.Registration$Options withHealth(java.util.function.BooleanSupplier)
 meth public org.consulkv.client.Registration$Options withHttpCheck(org.consulkv.client.Registration$HttpCheck)
 meth public org.consulkv.client.Registration$Options withTtl(java.time.Duration)
 supr java.lang.Record
-hfds drain,health,httpCheck,ttl
+hfds configStatus,drain,health,httpCheck,ttl
 
 CLSS public final org.consulkv.client.ServiceChanges
 cons public init(long,boolean,java.util.Map<org.consulkv.client.ServiceChanges$Id,org.consulkv.client.ServiceInstance>,java.util.Set<org.consulkv.client.ServiceChanges$Id>)
@@ -611,9 +660,11 @@ meth public org.consulkv.client.Registration register(org.consulkv.client.Servic
 meth public org.consulkv.client.Registration registerAgentless(org.consulkv.client.ServiceInstance)
 meth public org.consulkv.client.Registration registerAgentless(org.consulkv.client.ServiceInstance,org.consulkv.client.Registration$Options)
 meth public org.consulkv.client.Services withConsistency(org.consulkv.client.Consistency)
+meth public org.consulkv.client.Services withDatacenter(java.lang.String)
+meth public org.consulkv.client.Watch watchCatalog(java.lang.Runnable)
 meth public org.consulkv.client.Watch watchNames(java.util.function.Consumer<? super java.util.List<java.lang.String>>)
 supr java.lang.Object
-hfds reads
+hfds datacenter,reads
 
 CLSS public abstract interface org.consulkv.client.Subscription
 intf java.lang.AutoCloseable

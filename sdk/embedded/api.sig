@@ -55,7 +55,7 @@ meth public static org.consulkv.embedded.EmbeddedAgent start()
 meth public static org.consulkv.embedded.EmbeddedAgent$Builder builder()
 meth public void close()
 supr java.lang.Object
-hfds BIND_ATTEMPTS,agent,builder,coreActions,settings,stopActions
+hfds BIND_ATTEMPTS,WATCHDOG,agent,builder,coreActions,settings,stopActions
 hcls ApplicationLog
 
 CLSS public final static org.consulkv.embedded.EmbeddedAgent$Builder

@@ -52,6 +52,10 @@ meth public void close()
 supr java.lang.Object
 hfds ejections,observers,options,services,settings,watches
 
+CLSS public final org.consulkv.spring.SupplierConfiguration
+supr java.lang.Object
+hfds PREFIX
+
 CLSS abstract interface org.consulkv.spring.package-info
  anno 0 org.jspecify.annotations.NullMarked()
 
