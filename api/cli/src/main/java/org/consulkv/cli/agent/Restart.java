@@ -46,7 +46,13 @@ public final class Restart extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    try (Response response = client.put("/v1/agent/restart").sendOk()) {
+    try (Response response = client.put("/v1/agent/restart").send()) {
+      if (response.status() == 404) {
+        throw new CommandError(
+            "Error restarting: this agent cannot restart gracefully, which needs consul-kv 2.2. "
+                + "Stop it with SIGTERM, and start it again.");
+      }
+      response.expect(200);
       for (String warning : response.headers("X-Consul-Warning")) {
         terminal.error(
             "Warning: " + warning + ". The node fails unless it is back within seconds.");

@@ -36,7 +36,9 @@ public final class UpgradeFinalize extends ClientCommand {
     String after = result.text("StateVersion");
     terminal.print(
         before.equals(after)
-            ? "The upgrade is already finalized: the state version is " + after + "."
+            ? "The upgrade is already finalized: the state version is "
+                + after
+                + ", the latest that the servers support."
             : "Finalized the upgrade: raised the state version from "
                 + before
                 + " to "

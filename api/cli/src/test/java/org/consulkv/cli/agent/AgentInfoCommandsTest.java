@@ -46,6 +46,13 @@ class AgentInfoCommandsTest {
   }
 
   @Test
+  void saysHowToRestartAnAgentOfAnEarlierRelease() {
+    agent.on("PUT /v1/agent/restart", 404, "");
+    assertThat(shell.run("restart")).isEqualTo(1);
+    assertThat(shell.err()).contains("needs consul-kv 2.2", "SIGTERM");
+  }
+
+  @Test
   void reportsWhichPortsAreOpen() {
     String port = agent.address().replaceAll(".*:", "");
     assertThat(shell.run("troubleshoot", "ports", "-ports=" + port + ",0")).isZero();

@@ -85,6 +85,9 @@ class DoctorTest extends ExaminedCluster {
             "warning server-unhealthy s3 at a: last contact 4s",
             t -> t.peers.getLast().put("Healthy", false).put("LastContact", "4s")),
         new Case(
+            "warning server-unhealthy s3 at a: no contact with a leader since it started",
+            t -> t.peers.getLast().put("Healthy", false).put("LastContact", "8760h0m4s")),
+        new Case(
             "warning no-failure-tolerance healthy voters: 2 of 2; writes need 2",
             t -> {
               t.peers.removeLast();

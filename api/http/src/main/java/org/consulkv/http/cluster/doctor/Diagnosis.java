@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.cluster.doctor.Examination.Facts;
 
 /// Judges facts. A fact that is missing causes no finding. The guide states the thresholds.
@@ -28,6 +29,9 @@ final class Diagnosis {
   private static final Duration SLOW_SYNC = Duration.ofMillis(50);
   private static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
   private static final Duration CERTIFICATE_CRITICAL = Duration.ofDays(7);
+
+  /// The age of the last contact that a server reports until it has had a leader.
+  private static final Duration NO_CONTACT = Duration.ofDays(365);
 
   /// An agent renews its certificate while more than 21 of its 72 hours are left.
   private static final Duration RENEWAL_OVERDUE = Duration.ofHours(12);
@@ -307,8 +311,8 @@ final class Diagnosis {
             WARNING,
             Problem.SERVER_UNHEALTHY,
             named
-                + ": last contact "
-                + server.text("LastContact")
+                + ": "
+                + describeContact(server.text("LastContact"))
                 + ", log index "
                 + server.text("LastIndex"));
       } else {
@@ -542,5 +546,11 @@ final class Diagnosis {
 
   static String time(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private static String describeContact(String age) {
+    return !age.isEmpty() && GoDuration.parse(age).compareTo(NO_CONTACT) >= 0
+        ? "no contact with a leader since it started"
+        : "last contact " + age;
   }
 }

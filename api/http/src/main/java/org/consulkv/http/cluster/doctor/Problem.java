@@ -233,8 +233,8 @@ enum Problem {
   MIXED_RELEASES(
       "The agents run different releases",
       """
-      Complete the upgrade. Until all servers have the new release, the cluster refuses data that \
-      only it can store.\
+      Complete the upgrade. Data that only the new release can store is refused until the upgrade \
+      is finalized. After that, a server of the older release cannot take part.\
       """),
   UPGRADE_NOT_FINALIZED(
       "The upgrade is not finalized, so features of the new release are off",
