@@ -61,7 +61,9 @@ class WaiterBoundsTest {
   /// Enough to exceed the heap.
   private static final int MIN_VERSIONS = 60;
 
-  private static final int VERSIONS = LoadedServer.LONG ? 200 : MIN_VERSIONS;
+  /// A version takes up to 200 connections, and some machines allow a process only 20,000 files.
+  private static final int VERSIONS = LoadedServer.LONG ? 90 : MIN_VERSIONS;
+
   private static final int WAITERS = 400;
 
   /// The short form opens a waiter for so many versions only once, if the response is short.
