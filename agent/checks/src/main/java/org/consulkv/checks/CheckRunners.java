@@ -198,6 +198,15 @@ public final class CheckRunners implements AutoCloseable {
     }
   }
 
+  /// Gives every TTL check a whole TTL from now on. Their statuses stay.
+  public void restartTtls() {
+    for (Started started : running.values()) {
+      if (started.runner() instanceof TtlCheck check) {
+        check.start();
+      }
+    }
+  }
+
   /// Changes `discard_check_output`.
   public void discardOutput(boolean discard) {
     reporter.discardOutput(discard);

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
 ///   former process saw last. The machine must not have rebooted either, which goes unnoticed on a
 ///   single server.
 ///
-/// A TTL check that resumes gets one more TTL. Any other runs as soon as the agent serves and has
-/// reached the servers, because its target may depend on that, as through a name in DNS.
+/// A TTL check that resumes gets one more TTL, from when the agent serves. Any other runs as soon
+/// as it has also reached the servers, because its target may depend on that, as through a name in
+/// DNS.
 ///
 /// **A status is carried over only once,** or an agent that keeps restarting would list a dead
 /// instance for ever. A saved result keeps its expiry until the check has a new one. The file is
@@ -145,6 +146,8 @@ public final class CheckResumption implements AutoCloseable {
 
   /// Call it when the agent's HTTP and DNS ports are open.
   public void agentServes() {
+    // No heartbeat could arrive until now, so the time of the start is no evidence of a failure.
+    registrations.restartTtls();
     serving.complete(null);
   }
 

@@ -584,6 +584,10 @@ public final class Registrations {
         });
   }
 
+  void restartTtls() {
+    runners.restartTtls();
+  }
+
   /// The checks whose saved heartbeat was still valid at this time. Reads files.
   Set<FoldedName> withHeartbeatUntil(Instant time) {
     return (files == null ? List.<Heartbeat>of() : files.heartbeats())

@@ -167,6 +167,26 @@ class RegistrationsTest {
     return of.state.check(id).orElseThrow();
   }
 
+  @Test
+  void aResumedTtlCountsFromWhenTheAgentCanReceiveHeartbeats() {
+    resumption(agent).saveForRestart();
+    SimulatedAgent after = restarted();
+    CheckResumption resumption = resumption(after);
+
+    after.time.advance(Duration.ofMinutes(40));
+    resumption.agentServes();
+    after.time.advance(Duration.ofMinutes(59));
+    assertThat(check(after, "up").check().status()).isEqualTo(Check.PASSING);
+
+    after.time.advance(Duration.ofMinutes(2));
+    assertThat(check(after, "up").check().status()).isEqualTo(Check.CRITICAL);
+  }
+
+  private CheckResumption resumption(SimulatedAgent of) {
+    return new CheckResumption(
+        of.state, of.registrations, Optional.of(directory), of.time, of.time, Runnable::run);
+  }
+
   private SimulatedAgent restarted() {
     var after = new SimulatedAgent(1, Duration.ZERO, Optional.of(directory));
     after.registrations.restore(Definitions.NONE, after.time);
