@@ -135,6 +135,7 @@ class DifferenceTest {
                   "shop-management Port"),
               "MANAGEMENT",
               "unset");
+      case CHECK_PORT -> new Example(this::checkedUrl, ".*:MANAGEMENT/readyz", ".*:SERVER/readyz");
       case HEALTHY_INSTANCES -> {
         testbed.addInstance(1, "passing", List.of(), Map.of());
         testbed.addInstance(2, "critical", List.of(), Map.of());
@@ -192,6 +193,17 @@ class DifferenceTest {
         return testbed.registration(application, false).getOrDefault(field, "unset");
       }
     };
+  }
+
+  private String checkedUrl(Stack stack) throws IOException {
+    Launch launch =
+        WEB.with("management.server.port", String.valueOf(FreePort.next()))
+            .with("spring.cloud.consul.discovery.hostname", "localhost")
+            .with("spring.cloud.consul.discovery.health-check-interval", "1s")
+            .with("spring.cloud.consul.discovery.health-check-path", "/readyz");
+    try (Application application = testbed.start(stack, launch)) {
+      return testbed.registration(application, true).getOrDefault("check", "unset");
+    }
   }
 
   private String checkTypes(Stack stack) throws IOException {

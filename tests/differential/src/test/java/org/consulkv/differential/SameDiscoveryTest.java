@@ -103,6 +103,12 @@ class SameDiscoveryTest {
     if (!gen.onceIn(3)) {
       properties.put(DISCOVERY + "health-check-interval", "1s");
       maybe(gen, properties, DISCOVERY + "health-check-path", "/actuator/health/ping", "/ping");
+      // Difference.CHECK_PORT
+      String managementPort = properties.get("management.server.port");
+      if (managementPort != null
+          && "/ping".equals(properties.get(DISCOVERY + "health-check-path"))) {
+        properties.put(DISCOVERY + "management-port", managementPort);
+      }
       if (gen.onceIn(6)) {
         properties.put(DISCOVERY + "health-check-url", "http://127.0.0.1:9/elsewhere");
       }
