@@ -131,7 +131,8 @@ export function outageTests() {
     await startServer("server-2");
     await page.goto(`${client.url}/ui/#/dc1/servers`);
     await gone(page, "The cluster has no leader.");
-    await see(row(page, "server-3"), "unreachable");
+    // If the returned server leads, it has never seen the other one in gossip.
+    await see(row(page, /server-3|\(unknown\)/), /unreachable|unhealthy/);
     await see(field(page, "Cluster faults"), "A server has failed");
     await picture(page, "outage-over");
     await page.goto(`${client.url}/ui/#/dc1/overview`);
