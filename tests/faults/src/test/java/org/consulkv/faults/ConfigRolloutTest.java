@@ -118,7 +118,9 @@ class ConfigRolloutTest {
       assertThat(instancesWith("loaded", "invalid")).as(this::output).isZero();
       assertThat(instancesWith("loaded", "crashes")).as(this::output).isOne();
       assertThat(instancesWith("loaded", "fails")).as(this::output).isOne();
-      assertThat(read(folder.resolve("writer.log"))).contains("unknown directive", "500");
+      // If a probe has failed during the restart, the catalog keeps its output for a while.
+      assertThat(read(folder.resolve("writer.log")))
+          .contains("unknown directive", signals ? "500" : "fails: HTTP");
     }
   }
 

@@ -93,7 +93,7 @@ abstract class Follower {
 
   /// Whether the open request must have brought this state.
   ///
-  /// @param openedState the latest one when that request was sent
+  /// @param openedState the latest one when that request was sent, or repeated by its agent
   boolean isOverdue(long state, long openedState) {
     return isBehind(state);
   }
@@ -104,8 +104,10 @@ abstract class Follower {
       call.close(); // as the keep-alive of TCP does when a host is back after a power failure
     } else if (call != null && horizon.isPresent() && openedNanos <= horizon.getAsLong()) {
       long due = states.latestAt(horizon.getAsLong());
+      long retriedNanos = Math.max(openedNanos, contact.lastRetryNanos(agent, horizon.getAsLong()));
       check(
-          !isOverdue(due, states.latestAt(openedNanos)),
+          !isOverdue(due, states.latestAt(openedNanos))
+              || !isOverdue(due, states.latestAt(retriedNanos)),
           "still waits, although state " + due + " is overdue");
       if (contact.isImpaired()) {
         caller.world().reached(WatchSituation.WAIT_JUDGED_DURING_A_FAULT);

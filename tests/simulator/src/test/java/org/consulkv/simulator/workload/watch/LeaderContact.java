@@ -173,6 +173,13 @@ final class LeaderContact {
         : OptionalLong.of(nowNanos - bound.toNanos());
   }
 
+  /// Returns the latest time up to a [horizon][#horizonNanos] at which this agent may have repeated
+  /// a request because of a fault.
+  long lastRetryNanos(Node agent, long horizonNanos) {
+    return Math.min(
+        horizonNanos, stableSinceNanos + bounds.getOrDefault(agent, Duration.ZERO).toNanos());
+  }
+
   /// Whether any agent is down, paused or cut off from another one.
   boolean isImpaired() {
     List<Node> nodes = cluster.nodes();
