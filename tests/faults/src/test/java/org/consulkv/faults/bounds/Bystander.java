@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.consulkv.faults.node.Credentials;
 import org.consulkv.faults.node.TimeLimits;
 
@@ -14,7 +15,7 @@ import org.consulkv.faults.node.TimeLimits;
 ///
 /// Threading: sends requests on its own thread, which owns its state; the methods are thread-safe.
 final class Bystander implements AutoCloseable {
-
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Request WRITE = new Request("PUT", "/v1/kv/bystander", "value");
   private static final Request READ = new Request("GET", "/v1/kv/bystander?raw", "");
 
@@ -26,7 +27,7 @@ final class Bystander implements AutoCloseable {
   Bystander(int port) {
     this.port = port;
 
-    var _ = thread.scheduleWithFixedDelay(this::ask, 0, 50, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::ask, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void ask() {
@@ -37,6 +38,12 @@ final class Bystander implements AutoCloseable {
   private void measure(Request request, String expected) {
     long startNanos = System.nanoTime();
     Request.Response response = request.send(port, Credentials.TOKEN);
+    // On a starved machine, a server is right to refuse. It must still answer within the limit.
+    while (response.text().contains("overloaded")
+        && System.nanoTime() - startNanos < TimeLimits.BYSTANDER.toNanos()) {
+      LockSupport.parkNanos(PAUSE.toNanos());
+      response = request.send(port, Credentials.TOKEN);
+    }
     Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
     slowest = time.compareTo(slowest) > 0 ? time : slowest;
     if (complaint.isEmpty()
