@@ -245,7 +245,8 @@ class AutoEncryptTest {
       assertThat(rpc.call(address(), "api", Bytes.EMPTY, TIMEOUT))
           .failsWithin(TIMEOUT)
           .withThrowableThat()
-          .withMessageEndingWith(RpcException.Detail.CERTIFICATE_REQUIRED.phrase());
+          .havingCause()
+          .matches(it -> ((RpcException) it).has(RpcException.Detail.CERTIFICATE_REQUIRED));
     }
   }
 

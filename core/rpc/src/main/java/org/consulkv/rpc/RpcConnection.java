@@ -16,7 +16,6 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -72,8 +71,9 @@ final class RpcConnection {
   private boolean closed;
   private String failure = "the connection is closed";
 
-  /// Set if the other machine has refused the connection.
-  private @Nullable IOException refusal;
+  /// Set if the other machine has refused the connection or this agent's certificate. It is the
+  /// cause of the errors of all calls.
+  private @Nullable Exception refusal;
 
   private long lastId;
   private long lastUseNanos = System.nanoTime();
@@ -118,6 +118,11 @@ final class RpcConnection {
       reason = Optional.empty();
     } else {
       reason = Optional.of("the server has not identified itself: " + error.getMessage());
+      // Only the server's answer has this detail, so this runs on the loop.
+      if (error instanceof RpcException failed
+          && failed.has(RpcException.Detail.CERTIFICATE_REQUIRED)) {
+        refusal = failed;
+      }
     }
     reason.ifPresentOrElse(
         loop.inEventLoop() ? this::end : this::close, () -> run(this::sendWaiting));
