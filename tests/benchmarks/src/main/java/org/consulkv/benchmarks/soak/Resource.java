@@ -27,14 +27,14 @@ enum Resource {
   }
 
   /// The level in one quarter of the samples: their mean, or for the disk, which is a sawtooth
-  /// between truncations of the log, their peak.
+  /// between truncations of the log, their minimum. Its peaks depend on the size of each storm.
   ///
   /// @param quarter from 1 to 4
   double level(List<Double> samples, int quarter) {
     DoubleStream values =
         samples.subList(samples.size() * (quarter - 1) / 4, samples.size() * quarter / 4).stream()
             .mapToDouble(Double::doubleValue);
-    return (this == DISK ? values.max() : values.average()).orElseThrow();
+    return (this == DISK ? values.min() : values.average()).orElseThrow();
   }
 
   /// @param samples at least four, at equal intervals

@@ -19,9 +19,10 @@ class ResourceTest {
   }
 
   @Test
-  void aSawtoothOnTheDiskIsFlatUnlessItsPeaksRise() {
+  void aSawtoothOnTheDiskIsFlatUnlessItsLowPointsRise() {
     assertThat(Resource.DISK.isFlat(samples(minute -> 10 * (minute % 9)))).isTrue();
-    assertThat(Resource.DISK.isFlat(samples(minute -> minute * (minute % 9)))).isFalse();
+    assertThat(Resource.DISK.isFlat(samples(minute -> minute * (minute % 9)))).isTrue();
+    assertThat(Resource.DISK.isFlat(samples(minute -> minute + 10 * (minute % 9)))).isFalse();
   }
 
   private static List<Double> samples(IntToDoubleFunction ofMinute) {
