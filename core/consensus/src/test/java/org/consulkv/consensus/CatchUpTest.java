@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.consulkv.consensus.config.RatisLogConfig.Snapshots;
@@ -86,7 +87,9 @@ class CatchUpTest {
     resume.complete(true);
 
     awaitFollower();
-    assertThat(new SnapshotFiles(follower.snapshots()).newestFirst()).hasSize(1);
+    // On a slow machine, the follower has also taken one of its own by now.
+    assertThat(new SnapshotFiles(follower.snapshots()).newestFirst().getLast().file())
+        .hasFileName(String.valueOf(sent.getFileName()));
   }
 
   @Test
@@ -136,11 +139,14 @@ class CatchUpTest {
       recording.dump(events);
     }
 
+    // On a slow machine, the leader has taken a smaller one before.
+    Path sent = new SnapshotFiles(leader.snapshots()).newestFirst().getFirst().file();
+    String name = Pattern.quote(String.valueOf(sent.getFileName()));
     List<Path> synced =
         RecordingFile.readAllEvents(events).stream()
             .filter(event -> event.getEventType().getName().equals("jdk.FileForce"))
             .map(event -> Path.of(String.valueOf(event.getString("path"))))
-            .filter(file -> String.valueOf(file.getFileName()).matches("snapshot[._0-9]+(tmp)?"))
+            .filter(file -> String.valueOf(file.getFileName()).matches(name + "([.]tmp)?"))
             .toList();
     for (String id : List.of("n0", "n1")) {
       assertThat(synced)
