@@ -71,12 +71,12 @@ public final class StateVersion {
 
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
-  public static final int OF_PREVIOUS_RELEASE = 3;
+  public static final int OF_PREVIOUS_RELEASE = 4;
 
   private StateVersion() {}
 
-  /// The latest version that this release supports. Version 4 is that of 2.2.0.
+  /// The latest version that this release supports. Version 5 is that of 2.3.0.
   public static int latest() {
-    return 4;
+    return 5;
   }
 }

@@ -58,7 +58,7 @@ class ApplyMemoryTest {
   @EnumSource(
       names = {"SESSIONS_OF_AN_AGENTLESS_CHECK", "FAILURES_IN_MAINTENANCE", "LARGE_ACTIVITY_LOG"})
   void norBeforeTheUpgradeIsFinalized(Crowd crowd) throws Exception {
-    assertAllFit(crowd, StateVersion.OF_PREVIOUS_RELEASE);
+    assertAllFit(crowd, StateVersion.FAIR_ACTIVITY - 1);
   }
 
   private static void assertAllFit(Crowd crowd, int version) throws Exception {
