@@ -72,6 +72,7 @@ class RpcPermissionsTest {
           "cluster.release",
           "cluster.adopt",
           "cluster.leave",
+          "cluster.backups",
           "cluster.checksums",
           "cluster.identity",
           "consul.call",

@@ -7,9 +7,11 @@ import static org.consulkv.http.StreamClient.NDJSON;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.junit.jupiter.api.AfterEach;
@@ -98,6 +100,14 @@ class KvPurgeTest {
         .isEqualToIgnoringWhitespace("[\"app/pw2\"]");
     assertThat(send("PUT", "kv-rollback/app/?recurse&at=" + replaced, "").text())
         .isEqualToIgnoringWhitespace("{\"Written\":1,\"Deleted\":0}");
+  }
+
+  @Test
+  void listsTheBackupsThatKeepTheValues() {
+    api.server.capability(Backups.class).add(() -> List.of(Path.of("/backups/1.snap")));
+
+    assertThat(send("PUT", "kv-purge/a?details", "").text())
+        .containsIgnoringWhitespaces("\"Known\":true,\"Files\":[\"/backups/1.snap\"]");
   }
 
   @Test

@@ -6,6 +6,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Capabilities;
+import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.keyvalue.keycheck.CriticalKeyReaper;
 import org.consulkv.server.keyvalue.kv.KvMaintenance;
@@ -76,6 +77,8 @@ final class KeyValueComponents {
 
     Capabilities capabilities = engine.capabilities;
     capabilities
+        .provide(
+            Backups.class, new Backups(config.asMember().name(), context.pool(), context.calls()))
         .provide(LockDelays.class, lockDelays)
         .provide(Transactions.class, transactions)
         .provide(Sessions.class, sessions)

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.consulkv.routing.router.AgentCalls.call;
 import static org.consulkv.routing.router.AgentCalls.serve;
 import static org.consulkv.runtime.bootstrap.ClusterCalls.ADOPT;
+import static org.consulkv.runtime.bootstrap.ClusterCalls.BACKUPS;
 import static org.consulkv.runtime.bootstrap.ClusterCalls.CHECKSUMS;
 import static org.consulkv.runtime.bootstrap.ClusterCalls.COMPARE;
 import static org.consulkv.runtime.bootstrap.ClusterCalls.LEAVE;
@@ -24,11 +25,13 @@ import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.router.CallsCodec.Empty;
+import org.consulkv.runtime.bootstrap.ClusterCalls.BackupFiles;
 import org.consulkv.runtime.bootstrap.ClusterCalls.ChecksumSample;
 import org.consulkv.runtime.bootstrap.ClusterCalls.Consent;
 import org.consulkv.runtime.bootstrap.ClusterCalls.Identity;
 import org.consulkv.runtime.bootstrap.ClusterCalls.ServerId;
 import org.consulkv.runtime.bootstrap.RecoveryDetector.ClusterIdentityClient;
+import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.peer.ChecksumReport;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ServerClient;
@@ -98,6 +101,11 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
     serve(rpcMethods, LEAVE, server -> leave.apply(server.id()).thenApply(_ -> new Empty()));
   }
 
+  /// Registers the handler that lists this server's backups.
+  public static void addBackupsMethod(RpcMethods rpcMethods, Backups backups, Executor mayBlock) {
+    serve(rpcMethods, BACKUPS, _ -> backups.local(mayBlock).thenApply(BackupFiles::new));
+  }
+
   /// Registers the handler for servers that compare their cluster identity with this server's.
   public static void addIdentityMethod(
       RpcMethods rpcMethods, ClusterStateFile file, RecoveryDetector recovery) {
@@ -160,6 +168,13 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
     return address(server)
         .thenCompose(address -> call(rpc, address, CHECKSUMS, new Empty(), TIMEOUT))
         .thenApply(this::comparable);
+  }
+
+  @Override
+  public CompletableFuture<List<String>> backups(ClusterMember server) {
+    return address(server)
+        .thenCompose(address -> call(rpc, address, BACKUPS, new Empty(), TIMEOUT))
+        .thenApply(BackupFiles::paths);
   }
 
   /// Ignores the checksums of another cluster, whose indexes stand for other commands.

@@ -44,6 +44,7 @@ import org.consulkv.server.cluster.condition.ForwarderMonitor;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.gateway.RequestLimit;
+import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -241,6 +242,8 @@ public record ServerNode(
         server.replicas()::sample,
         id -> server.capability(RaftOperations.class).removePeer(id),
         dependencies.resources().blocking());
+    ClusterRpc.addBackupsMethod(
+        rpcMethods, server.capability(Backups.class), dependencies.resources().blocking());
     return log.bootstrap()
         .map(durable -> {
           ServerBootstrapState bootstrapState =
@@ -308,6 +311,7 @@ public record ServerNode(
                     dependencies.timers(),
                     server.capability(SnapshotOperations.class).threads()));
     snapshots.ifPresent(started -> {
+      server.capability(Backups.class).add(started::paths);
       server
           .capability(SnapshotOperations.class)
           .reportSchedule(() -> started.status(config.node().name()));

@@ -124,6 +124,11 @@ public final class ScheduledSnapshots implements AutoCloseable {
         node, schedule.interval(), schedule.retain(), directory.toString(), last, saved);
   }
 
+  /// Lists all files of the schedule, also unsent and unfinished ones. Blocks.
+  public List<Path> paths() throws IOException {
+    return files().stream().map(SnapshotFile::path).toList();
+  }
+
   /// Returns whether the latest attempt of this server failed.
   public synchronized boolean isFailing() {
     return last != null && !last.error().isEmpty();

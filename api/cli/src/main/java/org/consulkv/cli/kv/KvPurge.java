@@ -1,6 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.ClientCommand;
@@ -8,6 +9,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
 
 /// `consul kv purge`.
 public final class KvPurge extends ClientCommand {
@@ -24,8 +26,7 @@ public final class KvPurge extends ClientCommand {
         The current value stays, so overwrite or delete a leaked secret first. KEY is an
         exact name, not a prefix. The token needs key:write and operator:write.
 
-        Existing snapshots keep the values, and so does the Raft log until it is
-        truncated.
+        Backups keep the values. The command lists those that the servers have saved.
         """,
         "consul kv purge secrets/password");
   }
@@ -33,11 +34,28 @@ public final class KvPurge extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    client.put("/v1/kv-purge/" + PercentEncoding.key(key)).sendOk().close();
+    Object result =
+        client.put("/v1/kv-purge/" + PercentEncoding.key(key)).param("details", "").sendOk().json();
     terminal.print("Success! Purged the previous values of: " + key);
+    printBackups(
+        result instanceof JsonObject known ? known.objects("Backups") : List.of(), terminal);
     if (key.endsWith("/")) {
       terminal.error("Warning: the keys under " + key + " were not purged. Purge each of them.");
     }
     return ExitCode.OK;
+  }
+
+  private static void printBackups(List<JsonObject> servers, Terminal terminal) {
+    terminal.print("Backups keep the values that the key had when they were saved:");
+    for (JsonObject server : servers) {
+      String label = "  " + Quoting.printable(server.text("Server")) + ": ";
+      if (!server.isTrue("Known")) {
+        terminal.print(label + "unknown, the server did not list its backups");
+      }
+      for (Object file : server.list("Files")) {
+        terminal.print(label + Quoting.printable(JsonObject.textOf(file)));
+      }
+    }
+    terminal.print("  your own snapshots and exports, and uploaded copies of scheduled snapshots");
   }
 }

@@ -51,11 +51,26 @@ class KvTreeCommandsTest {
 
   @Test
   void warnsThatAPurgeDoesNotCoverAPrefix() {
-    agent.on("PUT /v1/kv-purge/a", 200, "true").on("PUT /v1/kv-purge/a/", 200, "true");
+    agent
+        .on("PUT /v1/kv-purge/a?details=", 200, "{}")
+        .on("PUT /v1/kv-purge/a/?details=", 200, "{}");
     assertThat(shell.run("kv", "purge", "a")).isZero();
     assertThat(shell.err()).isEmpty();
     assertThat(shell.run("kv", "purge", "a/")).isZero();
     assertThat(shell.err()).contains("keys under a/ were not purged");
+  }
+
+  @Test
+  void namesTheBackupsThatKeepPurgedValues() {
+    agent.on(
+        "PUT /v1/kv-purge/a?details=",
+        200,
+        """
+        {"Backups": [{"Server": "s1", "Known": true, "Files": ["/b/1.snap"]},
+                     {"Server": "s2", "Known": false, "Files": []}]}\
+        """);
+    assertThat(shell.run("kv", "purge", "a")).isZero();
+    assertThat(shell.out()).contains("s1: /b/1.snap", "s2: unknown", "your own snapshots");
   }
 
   @Test

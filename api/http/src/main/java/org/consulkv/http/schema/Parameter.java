@@ -70,6 +70,7 @@ public enum Parameter {
       FLAG,
       "Adds the TTL and the fencing number; reads also add the status of health-checked keys."),
   DETAILS_HEALTH("details", FLAG, "Adds Since, ChangeCount, Flapping and Changes to each check."),
+  DETAILS_PURGE("details", FLAG, "Returns the backups of each server, which keep the values."),
   ENABLE("enable", BOOL, "Whether to enable or disable maintenance mode."),
   EXPANDED("expanded", BOOL, "Adds the policies and roles of the token."),
   EXPECT_BODY(

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.Headers;
+import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvJson;
@@ -227,5 +228,29 @@ final class KvFormats {
         Json.write(out, pretty, json -> writer.write(json, list));
       }
     }
+  }
+
+  /// Writes the result of a purge.
+  static void writePurge(JsonGenerator json, List<Backups.OfServer> backups, boolean details)
+      throws IOException {
+    if (!details) {
+      json.writeBoolean(true);
+      return;
+    }
+    json.writeStartObject();
+    json.writeArrayFieldStart("Backups");
+    for (Backups.OfServer one : backups) {
+      json.writeStartObject();
+      json.writeStringField("Server", one.server());
+      json.writeBooleanField("Known", one.isKnown());
+      json.writeArrayFieldStart("Files");
+      for (String file : one.files()) {
+        json.writeString(file);
+      }
+      json.writeEndArray();
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeEndObject();
   }
 }

@@ -213,7 +213,8 @@ public final class KvRoutes {
                 .describe(
                     "purgeKey",
                     "Erase the previous values of a key from the history and from streams",
-                    ApiType.BOOL)
+                    ApiType.BOOL.or(ApiType.KV_PURGE))
+                .takes(Parameter.DETAILS_PURGE)
                 .documentsPermission("key:write", "operator:write"))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
@@ -470,7 +471,10 @@ public final class KvRoutes {
 
   private static void purge(ApiRequest request) {
     refuseUnsupported(request.query(), "recurse", "cas", "at", "limit", "filter");
-    answer(request, new KvWrites.Purge(new Key(request.rest())));
+    boolean details = request.query().has(Parameter.DETAILS_PURGE);
+    request.run(
+        new KvWrites.Purge(new Key(request.rest())),
+        backups -> request.json(json -> KvFormats.writePurge(json, backups, details)));
   }
 
   /// Refuses parameters of other requests from which a client could expect another effect.

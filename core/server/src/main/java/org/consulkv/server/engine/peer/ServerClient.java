@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.peer;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Calls from one server to another.
@@ -15,6 +16,9 @@ public interface ServerClient {
   /// Requests the latest checksums of a server's state.
   CompletableFuture<ChecksumReport> checksums(ClusterMember server);
 
+  /// Requests the paths of a server's [Backups].
+  CompletableFuture<List<String>> backups(ClusterMember server);
+
   /// A client without connections: all calls fail.
   static ServerClient none() {
     return new ServerClient() {
@@ -26,6 +30,12 @@ public interface ServerClient {
 
       @Override
       public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
+        return CompletableFuture.failedFuture(
+            new IllegalStateException("cannot call server " + server.name()));
+      }
+
+      @Override
+      public CompletableFuture<List<String>> backups(ClusterMember server) {
         return CompletableFuture.failedFuture(
             new IllegalStateException("cannot call server " + server.name()));
       }

@@ -1,6 +1,7 @@
 package org.consulkv.server.keyvalue.kv;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
@@ -10,6 +11,7 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
@@ -277,8 +279,9 @@ public final class KvWrites {
   }
 
   /// Drops the former values of a key. This destroys evidence, so it is logged even where the audit
-  /// log is off, and before its outcome can become unknown.
-  public record Purge(Key key) implements OfKey<Boolean> {
+  /// log is off, and before its outcome can become unknown. The result is the backups, which keep
+  /// the values.
+  public record Purge(Key key) implements OfKey<List<Backups.OfServer>> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Access.WRITE, key)
@@ -288,12 +291,14 @@ public final class KvWrites {
     }
 
     @Override
-    public CompletableFuture<Boolean> run(Context context) {
+    public CompletableFuture<List<Backups.OfServer>> run(Context context) {
       LOG.atWarn()
           .addKeyValue("key", key.text())
           .addKeyValue("accessor", context.caller().accessor())
           .log("purging the previous values of a key");
-      return context.propose(new HistoryCommand.Purge(key)).thenApply(_ -> true);
+      return context
+          .propose(new HistoryCommand.Purge(key))
+          .thenCompose(_ -> context.capability(Backups.class).all(context.mayBlock()));
     }
   }
 

@@ -87,6 +87,11 @@ final class FakeServers implements LogMembership, ServerClient {
   }
 
   @Override
+  public CompletableFuture<List<String>> backups(ClusterMember server) {
+    return ServerClient.none().backups(server);
+  }
+
+  @Override
   public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
     return checksums.containsKey(server.name())
         ? CompletableFuture.completedFuture(

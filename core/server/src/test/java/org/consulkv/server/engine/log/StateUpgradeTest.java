@@ -478,6 +478,11 @@ class StateUpgradeTest {
     }
 
     @Override
+    public CompletableFuture<List<String>> backups(ClusterMember server) {
+      return ServerClient.none().backups(server);
+    }
+
+    @Override
     public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
       return CompletableFuture.completedFuture(new ChecksumReport(List.of(), true));
     }
