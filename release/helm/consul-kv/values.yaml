@@ -27,7 +27,7 @@ secure:
   # ACLs, TLS and gossip encryption, as with "consul agent -secure". This cannot change after the installation.
   enabled: true
   # A Secret with the files of "consul secure init". Without it, the chart generates the secrets once.
-  # Set it if you deploy with "helm template" or Argo CD, which would generate different secrets every time.
+  # "helm template" and Argo CD need it, because they cannot read the installed secrets.
   existingSecret: ""
   # The server certificates have the names of the Services and of ingress.hosts. Add those of a load balancer here.
   extraDnsNames: []
@@ -46,7 +46,7 @@ validation:
 
 # Scheduled snapshots. To upload them, also set server.extraConfig.snapshot_agent.command.
 backup:
-  enabled: false
+  enabled: true
   interval: 1h
   retain: 12
   # A volume claim that all servers can mount (ReadWriteMany). Without it, the snapshots are on the leader's own volume.

@@ -3,8 +3,8 @@ The files of "consul secure init", and the token for Prometheus.
 
 A server copies its join file to its volume at the first start. A server with a new volume, a client agent and
 Prometheus all need those same secrets later. So an upgrade takes them from the installed Secret, which outlives the
-release as the volumes do. It is immutable, so applying other secrets from "helm template" fails instead of replacing
-them.
+release as the volumes do. Without access to the cluster, as in "helm template", every lookup is empty, which does not
+show that there are no secrets yet. So the chart generates none then.
 */}}
 {{- $name := include "consul-kv.secretName" . }}
 {{- $installed := (lookup "v1" "Secret" .Release.Namespace $name).data }}
@@ -38,6 +38,12 @@ them.
   {{- end }}
 
 {{- else }}
+  {{- if not $installed }}
+    {{- /* A cluster returns a list even if it has no items. Helm needs this permission for its own records. */}}
+    {{- if not (lookup "v1" "Secret" .Release.Namespace "") }}
+      {{- fail "this rendering cannot read the cluster, so it would generate different secrets every time. With \"helm template\" or Argo CD, set secure.existingSecret: see \"Use your own secrets\" in docs/guides/kubernetes.md. To preview an installation, use --dry-run=server" }}
+    {{- end }}
+  {{- end }}
   {{- if and $hasVolume (not $installed) }}
     {{- fail (printf "the volume %s exists, but the Secret %s does not, and new secrets would not match its data. Restore the Secret, set secure.existingSecret, or set secure.enabled=false if the volume was created that way" $claim $name) }}
   {{- end -}}

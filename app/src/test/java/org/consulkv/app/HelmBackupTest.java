@@ -25,7 +25,7 @@ class HelmBackupTest {
   void aScheduledSnapshotCanBeRestored() {
     release.put("scheduled", "saved");
 
-    node.run(HelmRelease.guide("--set backup.enabled=true").strip() + ",backup.interval=10s");
+    node.run(HelmRelease.guide("--set backup.retain").strip() + ",backup.interval=10s");
     release.awaitRollout();
     String snapshot =
         node.awaitSuccess(

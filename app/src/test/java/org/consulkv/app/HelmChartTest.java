@@ -195,11 +195,8 @@ class HelmChartTest {
         .contains("cannot be turned off");
     assertThat(node.runFailing(UPGRADE + "--set secure.existingSecret=unrelated"))
         .contains("needs the key join-server.json");
-    assertThat(
-            node.runFailing(
-                "helm template consul share/helm/consul-kv -n consul -s templates/secret.yaml"
-                    + " | kubectl apply -f -"))
-        .contains("immutable");
+    assertThat(node.runFailing("helm template consul share/helm/consul-kv -n consul"))
+        .contains("set secure.existingSecret");
   }
 
   private void freeze(Pod server) {

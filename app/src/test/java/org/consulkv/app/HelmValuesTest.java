@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Renders the Helm chart without a cluster. [HelmChartTest] installs it.
+/// Renders the Helm chart, and runs no pod. [HelmChartTest] installs it.
 @ProgramTier
 class HelmValuesTest {
   static final Path CHART = Path.of("../release/helm/consul-kv");
@@ -58,7 +58,9 @@ class HelmValuesTest {
       ObjectNode parent = (ObjectNode) changed.at(value.substring(0, value.lastIndexOf('/')));
       String key = value.substring(value.lastIndexOf('/') + 1);
       assertThat(parent.has(key)).as("%s has %s", ALL_VALUES, value).isTrue();
-      if (parent.path(key).isBoolean()) {
+      if (value.equals("/secure/existingSecret")) {
+        parent.put(key, "another"); // without a cluster, it is required
+      } else if (parent.path(key).isBoolean()) {
         parent.put(key, !parent.path(key).asBoolean());
       } else {
         parent.remove(key);
@@ -92,7 +94,7 @@ class HelmValuesTest {
           secure.extraIpAddresses={lb.test}                | extraIpAddresses
           secure.enabled=false,secure.extraDnsNames={lb}   | need secure.enabled=true
           backup.interval=daily                            | interval
-          backup.existingClaim=snapshots                   | needs backup.enabled=true
+          backup.enabled=false,backup.existingClaim=old    | needs backup.enabled=true
           service.loadBalancerSourceRanges={10.0.0.0/8}    | needs service.type=LoadBalancer
           ingress.enabled=true                             | ingress.hosts
           networkPolicy.apiFrom[0].namespace=shop          | namespace
@@ -102,7 +104,8 @@ class HelmValuesTest {
           secure.enabled=false,secure.existingSecret=own   | needs secure.enabled=true
           """)
   void rejectsABadValueByItsName(String setting, String message) throws Exception {
-    assertThat(helm(1, "template", "--set=" + setting)).contains(message);
+    String secret = setting.startsWith("secure.enabled=false") ? "secure.existingSecret=," : "";
+    assertThat(helm(1, "template", "--set=" + secret + setting)).contains(message);
   }
 
   @Test
@@ -192,9 +195,33 @@ class HelmValuesTest {
   }
 
   @Test
-  void oneValueSchedulesBackups() throws Exception {
-    assertThat(helm(0, "template")).doesNotContain("snapshot_agent");
-    assertThat(helm(0, "template", "--set=backup.enabled=true")).contains("interval = \"1h\"");
+  void schedulesBackupsUnlessTheyAreTurnedOff() throws Exception {
+    assertThat(helm(0, "template")).contains("snapshot { interval = \"1h\", retain = 12 }");
+    assertThat(helm(0, "template", "--set=backup.enabled=false")).doesNotContain("snapshot_agent");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--is-upgrade=false", "--is-upgrade=true"})
+  void generatesNoSecretsWithoutSeeingTheInstalledOnes(String option) throws Exception {
+    assertThat(helm(1, "template", option, "--set=secure.existingSecret="))
+        .contains("cannot read the cluster", "set secure.existingSecret")
+        .doesNotContain("management.token");
+  }
+
+  @Test
+  void generatesSecretsOnceWithACluster() throws Exception {
+    try (var cluster = new KubernetesControlPlane(folder)) {
+      cluster.startApiServer();
+      String deploy =
+          "upgrade --install --no-hooks -n new --create-namespace consul " + CHART.toRealPath();
+      String secrets = "-n new get secret consul-secrets -o jsonpath={.data}";
+
+      assertThat(cluster.helm(deploy)).contains("STATUS: deployed");
+      String first = cluster.kubectl(secrets);
+      assertThat(cluster.helm(deploy)).contains("REVISION: 2");
+
+      assertThat(cluster.kubectl(secrets)).contains("management.token").isEqualTo(first);
+    }
   }
 
   @Test
@@ -247,6 +274,12 @@ class HelmValuesTest {
     return output.substring(output.indexOf("---\n")); // the log before it has times
   }
 
+  private Path ownSecret(Path chart) throws IOException {
+    String values = "{secure: {existingSecret: own}}";
+    return Files.writeString(
+        folder.resolve("secret.yaml"), chart.equals(CHART) ? values : "consul-kv: " + values);
+  }
+
   private String helm(int status, String... arguments) throws IOException, InterruptedException {
     return helm(CHART, status, arguments);
   }
@@ -256,6 +289,8 @@ class HelmValuesTest {
     List<String> command = new ArrayList<>(List.of(Programs.executable("helm")));
     command.addAll(List.of(arguments));
     if (arguments[0].equals("template")) {
+      // The chart generates secrets only with a cluster. Later options override this one.
+      command.add(2, "--values=" + ownSecret(chart));
       command.add("consul"); // the name of the release
     }
     command.add(chart.toString());

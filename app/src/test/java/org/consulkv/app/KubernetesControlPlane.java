@@ -95,6 +95,13 @@ final class KubernetesControlPlane implements AutoCloseable {
     }
   }
 
+  /// Returns the output of `helm`.
+  String helm(String arguments) throws IOException {
+    ProcessBuilder helm = command("helm --kubeconfig=" + administrator + " " + arguments);
+    helm.environment().put("HOME", folder.toString());
+    return new String(helm.start().getInputStream().readAllBytes(), UTF_8);
+  }
+
   /// Returns the status and body of the health endpoint, as `200 ok`, or the reason for having
   /// none.
   private String readiness() {
