@@ -42,6 +42,8 @@ class QuorumLossTest {
     Await.until(() -> leader.put("/v1/kv/b", "after").equals("200 true"));
     assertThat(leader.get("/v1/kv/a?raw")).isEqualTo("200 saved");
     assertThat(leader.get("/v1/session/list")).contains("held");
+    // The lost servers may have had later writes, and have given out their indexes.
+    assertThat(leader.get("/v1/kv/b")).containsPattern("\"CreateIndex\": ?\\d{16}\\D");
     assertThat(TestCluster.voters(leader)).isOne();
     assertThat(cluster.data("s3").resolve("raft/peers.json")).doesNotExist();
 

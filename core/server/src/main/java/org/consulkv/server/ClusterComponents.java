@@ -48,6 +48,7 @@ final class ClusterComponents {
             log,
             store,
             engine.writes,
+            engine.jump,
             clock,
             dependencies.random(),
             timers,

@@ -21,6 +21,7 @@ import org.consulkv.server.engine.log.BarrierWait;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.CommandQueue;
 import org.consulkv.server.engine.log.CommandStamper;
+import org.consulkv.server.engine.log.IndexJump;
 import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.StateUpgrade;
@@ -39,6 +40,7 @@ final class EngineComponents implements AutoCloseable {
   final Capabilities capabilities = new Capabilities();
   final ReadBarrier reads;
   final MemoryGuard memory;
+  final IndexJump jump;
   final StateUpgrade upgrade;
   final CommandStamper stamper;
   final CommandProposer writes;
@@ -75,9 +77,10 @@ final class EngineComponents implements AutoCloseable {
             () -> log.status().peers().size() < 2,
             clock);
     memory = new MemoryGuard(config.nodeName(), capacity);
+    jump = new IndexJump(clock, context.cluster());
     upgrade =
         new StateUpgrade(
-            log, store::snapshot, context.pool(), context.calls(), leaderWait::leaderReady);
+            log, store::snapshot, context.pool(), context.calls(), jump, leaderWait::leaderReady);
     stamper = new CommandStamper(store::snapshot, clock, dependencies.random(), config.limits());
     store.observeClock(dependencies.unlessLoading(stamper::observe));
     var queue =

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.state.codec.BlockInput;
@@ -35,7 +36,7 @@ public final class StateImage {
   private static final int TABLE = 2;
   private static final int ROW = 3;
 
-  record Header(int version, long index, long restoreIndex, long purgeIndex) {}
+  record Header(int version, long index, long restoreIndex, long purgeIndex, long savedIndex) {}
 
   record TableHeader(String name, long lastIndex) {}
 
@@ -43,6 +44,7 @@ public final class StateImage {
   private long index;
   private long restoreIndex;
   private long purgeIndex;
+  private long savedIndex;
   private final List<TableEdit<?>> tables = new ArrayList<>();
   private final RowHasher hasher = new RowHasher();
   private long hash;
@@ -78,6 +80,11 @@ public final class StateImage {
     return index;
   }
 
+  /// The [#index] before a [#rewrite].
+  public long savedIndex() {
+    return savedIndex == 0 ? index : savedIndex;
+  }
+
   long restoreIndex() {
     return restoreIndex;
   }
@@ -111,7 +118,8 @@ public final class StateImage {
     var writer =
         new Writer(
             target,
-            new Header(snapshot.version(), snapshot.index(), snapshot.restoreIndex(), purgeIndex));
+            new Header(
+                snapshot.version(), snapshot.index(), snapshot.restoreIndex(), purgeIndex, 0));
     for (Table<?> table : snapshot.schema().tables()) {
       writer.copy(snapshot, table);
     }
@@ -127,14 +135,12 @@ public final class StateImage {
 
     public Writer(OutputStream target, int version, long index, long restoreIndex)
         throws IOException {
-      this(target, new Header(version, index, restoreIndex, 0));
+      this(target, new Header(version, index, restoreIndex, 0, 0));
     }
 
     private Writer(OutputStream target, Header first) throws IOException {
       blocks = new BlockOutput(target);
-      var header = new MessageWriter();
-      SnapshotCodec.writeHeader(first, header);
-      blocks.field(HEADER, header.toByteArray());
+      blocks.field(HEADER, encode(first));
     }
 
     /// Writes a whole table of a state.
@@ -254,12 +260,19 @@ public final class StateImage {
     }
   }
 
+  private static byte[] encode(Header header) {
+    var out = new MessageWriter();
+    SnapshotCodec.writeHeader(header, out);
+    return out.toByteArray();
+  }
+
   private void readHeader(byte[] encoded) throws IOException {
     Header header = SnapshotCodec.readHeader(new MessageReader(encoded));
     version = header.version();
     index = header.index();
     restoreIndex = header.restoreIndex();
     purgeIndex = header.purgeIndex();
+    savedIndex = header.savedIndex();
     if (version > StateVersion.latest()) {
       throw new LaterVersionException(
           "the snapshot has state version "
@@ -286,13 +299,18 @@ public final class StateImage {
     return table;
   }
 
-  /// Copies a file, and changes the rows of one table. Other rows are not decoded.
+  /// Copies a file, and changes its index and the rows of one table. Other rows are not decoded.
   ///
+  /// @param raise returns the new index, which must not be lower
   /// @param change must keep the row's key and indexes
   /// @return the number of rows that differ
   /// @throws IOException if the file is damaged or incomplete
   public static <T> long rewrite(
-      InputStream source, OutputStream target, Table<T> table, UnaryOperator<T> change)
+      InputStream source,
+      OutputStream target,
+      LongUnaryOperator raise,
+      Table<T> table,
+      UnaryOperator<T> change)
       throws IOException {
     BlockInput in = new BlockInput(source);
     BlockOutput out = new BlockOutput(target);
@@ -310,6 +328,18 @@ public final class StateImage {
         T after = change.apply(before);
         changed += after.equals(before) ? 0 : 1;
         out.field(ROW, table.codec(), after);
+      } else if (in.number() == HEADER) {
+        Header saved = SnapshotCodec.readHeader(new MessageReader(in.field()));
+        long raised = raise.applyAsLong(saved.index());
+        out.field(
+            HEADER,
+            encode(
+                new Header(
+                    saved.version(),
+                    raised,
+                    saved.restoreIndex(),
+                    saved.purgeIndex(),
+                    saved.index())));
       } else {
         out.field(in.number(), in.field());
       }

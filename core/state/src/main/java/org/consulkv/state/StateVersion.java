@@ -69,6 +69,10 @@ public final class StateVersion {
   /// the supervising process. Since 2.2.0.
   public static final int RESTART_MAINTENANCE = 4;
 
+  /// The index jumps after a recovery, and the activity row of a restore names the index at which
+  /// its snapshot was saved. Since 2.3.0.
+  public static final int INDEX_JUMPS = 5;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 4;

@@ -277,12 +277,17 @@ public final class Transaction extends StateView {
     scratch = null;
   }
 
+  /// Gives the current command this index, unless it has a greater one.
+  public void skipTo(long least) {
+    index = Math.max(index, least);
+  }
+
   /// Replaces the whole state by an uploaded one. Its rows and tables keep their indexes; the next
   /// command continues from the greater index of both states.
   public void restore(StateImage image) {
     replaceBy(image);
     version = Math.max(version, image.version());
-    index = Math.max(index, image.index());
+    skipTo(image.index());
     restoreIndex = index;
   }
 

@@ -55,10 +55,11 @@ public final class ActivityApply {
       txn.rows(Activity.TABLE).toList().forEach(row -> txn.remove(Activity.TABLE, row));
       own.forEach(row -> txn.put(Activity.TABLE, row));
       new ActivityLog(txn, status).save();
+      long saved = txn.version() >= StateVersion.INDEX_JUMPS ? image.savedIndex() : image.index();
       record(
           txn,
           Transition.of(Subject.of(Kind.RESTORE, ""), "", Transition.RESTORED)
-              .because("a snapshot of index " + image.index() + " replaced the state"));
+              .because("a snapshot of index " + saved + " replaced the state"));
     }
   }
 

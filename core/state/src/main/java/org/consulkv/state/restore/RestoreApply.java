@@ -41,6 +41,10 @@ public final class RestoreApply {
       }
       case Commit commit when part(txn, commit.upload(), -1).isEmpty() -> NOT_STARTED;
       case Commit commit -> replace(txn, decoder, commit);
+      case RestoreCommand.Jump jump -> {
+        txn.skipTo(jump.index());
+        yield new RestoreOutcome.Staged();
+      }
     };
   }
 

@@ -3,6 +3,7 @@ package org.consulkv.state.restore;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The steps that replace the whole state by an uploaded snapshot. Its parts are written to the log
@@ -31,6 +32,15 @@ public sealed interface RestoreCommand extends Command {
   record Commit(long upload, long chunks, @Nullable Copy copy) implements RestoreCommand {
     public Commit(long upload, long chunks) {
       this(upload, chunks, null);
+    }
+  }
+
+  /// Skips to an index, unless the state has reached it. It is the first command after a recovery,
+  /// which restores the state of one server.
+  record Jump(long index) implements RestoreCommand {
+    @Override
+    public int requiredVersion() {
+      return StateVersion.INDEX_JUMPS;
     }
   }
 

@@ -19,6 +19,7 @@ import org.consulkv.testkit.linearizability.Operation;
 /// - A session with a TTL frees its lock no earlier than one TTL after its last renewal was sent,
 ///   and it does so in the end. One that depends on a node's health may end at any time.
 /// - No two holders have the same `LockIndex`, which programs use as a fencing token.
+/// - Our own fencing tokens rise, also across restores, and stay below 2^53.
 /// - A request creates at most one session.
 public final class Locks implements Workload {
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -31,6 +32,7 @@ public final class Locks implements Workload {
   private final List<Round> rounds = new ArrayList<>();
   private final Map<String, Integer> holdersBySession = new HashMap<>(Map.of("", Operation.ABSENT));
   private final Map<FencingToken, String> sessionsByToken = new HashMap<>();
+  private long highestFence;
 
   private record FencingToken(String key, long lockIndex) {}
 
@@ -123,13 +125,7 @@ public final class Locks implements Workload {
       }
       session = created.json().path("ID").asText();
       holdersBySession.put(session, holder);
-      boolean holds =
-          lock.write(
-              caller,
-              Request.put(lock.path() + "?acquire=" + session, ""),
-              new Operation.Swap(Operation.ABSENT, holder),
-              new Operation.RefusedSwap(Operation.ABSENT));
-      if (holds) {
+      if (acquire()) {
         hold();
       } else if (read(caller, lock)
           .filter(it -> !it.session().isEmpty() && !it.session().equals(session))
@@ -137,6 +133,31 @@ public final class Locks implements Workload {
         caller.world().reached(Situation.LOCK_CONTENDED);
       }
       end();
+    }
+
+    private boolean acquire() {
+      long startNanos = caller.world().nowNanos();
+      long earlier = highestFence;
+      Reply reply = caller.send(Request.put(lock.path() + "?details&acquire=" + session, ""));
+      boolean holds =
+          lock.add(
+              caller,
+              startNanos,
+              reply,
+              new Operation.Swap(Operation.ABSENT, holder),
+              new Operation.RefusedSwap(Operation.ABSENT));
+      if (holds) {
+        long fence = Long.parseLong(reply.header("X-Consul-Fence"));
+        caller
+            .world()
+            .check(
+                earlier < fence && fence < 1L << 53,
+                "the fencing token %d follows %d",
+                fence,
+                earlier);
+        highestFence = Math.max(highestFence, fence);
+      }
+      return holds;
     }
 
     String name() {

@@ -95,7 +95,16 @@ final class RegisterHistory {
   /// @return whether the response is `true`
   boolean write(Caller caller, Request request, Operation.Action action, Operation.Action refused) {
     long startNanos = caller.world().nowNanos();
-    Reply reply = caller.send(request);
+    return add(caller, startNanos, caller.send(request), action, refused);
+  }
+
+  /// As [#write], for one whose reply has just arrived.
+  boolean add(
+      Caller caller,
+      long startNanos,
+      Reply reply,
+      Operation.Action action,
+      Operation.Action refused) {
     boolean isDone = reply.isOk() && reply.json().asBoolean();
     if (reply.isOk() && !hasEnded()) {
       completed(caller, isDone ? action : refused, startNanos);

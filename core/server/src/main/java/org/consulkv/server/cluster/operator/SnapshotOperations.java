@@ -2,7 +2,6 @@ package org.consulkv.server.cluster.operator;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.consulkv.base.binary.Bytes;
@@ -32,6 +32,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.IndexJump;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Caller;
@@ -77,6 +78,7 @@ public final class SnapshotOperations {
   private final ReplicatedLog<Outcome> log;
   private final Store store;
   private final CommandProposer writes;
+  private final IndexJump jump;
   private final ServerObserver observer;
 
   private final Clock clock;
@@ -91,6 +93,7 @@ public final class SnapshotOperations {
       ReplicatedLog<Outcome> log,
       Store store,
       CommandProposer writes,
+      IndexJump jump,
       Clock clock,
       RandomSource randomSource,
       Timers timers,
@@ -106,6 +109,7 @@ public final class SnapshotOperations {
     this.log = log;
     this.store = store;
     this.writes = writes;
+    this.jump = jump;
     this.observer = observer;
     this.clock = clock;
     this.randomSource = randomSource;
@@ -267,7 +271,7 @@ public final class SnapshotOperations {
       requireVersion(received);
       discardAbandonedUpload();
       requireMemory(received);
-      adoptNodes(received);
+      adopt(received);
       // The client decides how long the upload takes, and its token may be gone by now.
       caller.current().require(Permission.ACL_WRITE);
       long upload = randomSource.below(Long.MAX_VALUE);
@@ -275,6 +279,9 @@ public final class SnapshotOperations {
         Runnable ended = observer.started(Operation.RESTORE);
         upload(received, upload, conditions.apply(converted));
         ended.run();
+        LOG.atInfo()
+            .addKeyValue("index", store.snapshot().restoreIndex())
+            .log("restored a snapshot");
         return converted;
 
       } catch (ApiException refused) {
@@ -319,19 +326,20 @@ public final class SnapshotOperations {
     }
   }
 
-  /// Gives the nodes of another datacenter's snapshot the name of this one, which decides their DNS
-  /// names and whether their addresses are translated. The upload is changed before it is logged,
-  /// so servers of every release get the same rows.
-  private void adoptNodes(UploadedSnapshot received) {
+  /// Gives the upload the index of an [IndexJump]. Gives the nodes of another datacenter's snapshot
+  /// the name of this one, which decides their DNS names and whether their addresses are
+  /// translated. The upload is changed before it is logged, so servers of every release get the
+  /// same state.
+  private void adopt(UploadedSnapshot received) {
     UnaryOperator<Node> adopt =
         node -> node.datacenter().isEmpty() ? node : node.withDatacenter(datacenter);
-    UploadedSnapshot.Conversion<Long> rewrite =
-        (in, out) -> StateImage.rewrite(in, out, CatalogTables.NODES, adopt);
-    try (InputStream state = received.open()) {
-      // The first pass spares the usual restore a second file.
-      long nodes = rewrite.convert(state, OutputStream.nullOutputStream());
+    // The import of a foreign snapshot takes the next index of this cluster.
+    LongUnaryOperator raise = index -> jump.from(index, store.snapshot().index() + 1);
+    try {
+      long nodes =
+          received.replace(
+              (in, out) -> StateImage.rewrite(in, out, raise, CatalogTables.NODES, adopt));
       if (nodes > 0) {
-        long _ = received.replace(rewrite);
         LOG.atInfo()
             .addKeyValue("nodes", nodes)
             .log("restoring the nodes of another datacenter as those of this one");

@@ -178,7 +178,7 @@ final class CommandCost {
   private static long of(RestoreCommand command) {
     return switch (command) {
       case RestoreCommand.Commit _ -> COSTLY;
-      case RestoreCommand.Begin _, RestoreCommand.Chunk _ -> 1;
+      case RestoreCommand.Begin _, RestoreCommand.Chunk _, RestoreCommand.Jump _ -> 1;
     };
   }
 

@@ -26,6 +26,7 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ import org.slf4j.LoggerFactory;
 /// [#raise]. This prevents a downgrade, so each server is asked, and one that does not answer
 /// counts as old. Until then, [#require] refuses the commands and snapshots of later versions.
 ///
+/// **A recovered cluster** has a first command too, its [IndexJump]. The others wait for it in the
+/// same way, so none repeats an index that the lost servers have given out.
+///
 /// Threading: thread-safe. The lock guards `leads` and `initial`, and is not held during calls.
 public final class StateUpgrade {
   private static final Logger LOG = LoggerFactory.getLogger(StateUpgrade.class);
@@ -56,11 +60,15 @@ public final class StateUpgrade {
   private final Supplier<Snapshot> state;
   private final ClusterMembers pool;
   private final ServerClient calls;
+  private final IndexJump jump;
   private final Runnable initialized;
+
+  /// Whether this server has led, and needs no jump any more. Only a restart recovers a cluster.
+  private volatile boolean isPastRecovery;
 
   private boolean leads;
 
-  /// The last proposal of a new cluster's version in this term; null if there is none.
+  /// The last proposal of a first command in this term; null if there is none.
   private @Nullable CompletableFuture<Void> initial;
 
   /// A server's answer about the versions that it supports.
@@ -97,22 +105,48 @@ public final class StateUpgrade {
       Supplier<Snapshot> state,
       ClusterMembers pool,
       ServerClient calls,
+      IndexJump jump,
       Runnable initialized) {
     this.log = log;
     this.state = state;
     this.pool = pool;
     this.calls = calls;
+    this.jump = jump;
     this.initialized = initialized;
   }
 
   /// Starts when this server has become the leader, and has applied all earlier entries.
   public void start() {
+    if (state.get().version() < StateVersion.INDEX_JUMPS || !jump.isDueAfterRecovery(state.get())) {
+      isPastRecovery = true;
+    }
     synchronized (this) {
       leads = true;
     }
-    if (state.get().isNew()) {
+    if (needsFirstCommand()) {
       var _ = initialize(); // the next command repeats it after a failure
     }
+  }
+
+  private boolean needsFirstCommand() {
+    Snapshot present = state.get();
+    return present.isNew() || (!isPastRecovery && jump.isDueAfterRecovery(present));
+  }
+
+  private CompletableFuture<Void> proposeFirstCommand() {
+    Snapshot present = state.get();
+    if (present.isNew()) {
+      return proposeVersion(announcedVersion()).thenRun(() -> {});
+    }
+    if (isPastRecovery) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long index = jump.from(present.index(), 0);
+    return log.propose(CommandCodec.automatic(CommandCodec.encode(new RestoreCommand.Jump(index))))
+        .thenRun(() -> {
+          isPastRecovery = true;
+          LOG.atInfo().addKeyValue("index", index).log("raised the index after a recovery");
+        });
   }
 
   /// Stops when another server leads.
@@ -121,14 +155,14 @@ public final class StateUpgrade {
     initial = null;
   }
 
-  /// As [ReplicatedLog#propose]. In a new cluster, the command follows that for the version.
+  /// As [ReplicatedLog#propose]. In a new or recovered cluster, the command follows the first one.
   public CompletableFuture<Outcome> propose(Bytes command) {
-    return state.get().isNew()
+    return needsFirstCommand()
         ? initialize().thenCompose(_ -> log.propose(command))
         : log.propose(command);
   }
 
-  /// Completes when a new cluster has its version. It never fails with an unknown outcome, because
+  /// Completes when the first command is applied. It never fails with an unknown outcome, because
   /// the commands that wait for it have not been appended.
   private CompletableFuture<Void> initialize() {
     var attempt = new CompletableFuture<Void>();
@@ -142,7 +176,7 @@ public final class StateUpgrade {
       initial = attempt;
     }
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(() -> proposeVersion(announcedVersion())),
+        AsyncErrors.attempt(this::proposeFirstCommand),
         (_, failure) -> {
           if (failure == null) {
             attempt.complete(null);

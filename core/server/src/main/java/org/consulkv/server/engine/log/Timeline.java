@@ -16,7 +16,11 @@ public record Timeline(long id, boolean isOriginal) {
   /// @param cluster see [ClusterContext#cluster]
   public static Timeline of(String cluster, Snapshot snapshot) {
     long restoreIndex = snapshot.restoreIndex();
-    return new Timeline(hash(cluster, restoreIndex), restoreIndex == 1 && !cluster.contains("/"));
+    return new Timeline(hash(cluster, restoreIndex), restoreIndex == 1 && !isRecovered(cluster));
+  }
+
+  static boolean isRecovered(String cluster) {
+    return cluster.contains("/");
   }
 
   /// The id of a cluster's timeline that begins with the restore at this index.

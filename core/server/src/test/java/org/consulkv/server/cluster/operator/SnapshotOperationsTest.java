@@ -68,6 +68,52 @@ class SnapshotOperationsTest {
     assertThat(node.store.snapshot().index()).isGreaterThan(before);
   }
 
+  @Test
+  void continuesAboveTheIndexesOfEveryClusterThatHadTheSnapshot() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    long highest = writeOften(node);
+
+    for (int seconds = 1; seconds <= 2; seconds++) {
+      var next = new TestServer();
+      next.time.advance(Duration.ofSeconds(seconds));
+      restore(next, archive);
+      next.put("b", "first");
+
+      assertThat(next.get("b").orElseThrow().modifyIndex()).isBetween(highest + 1, 1L << 53);
+      assertThat(next.get("a")).isEqualTo(node.get("a"));
+      highest = writeOften(next);
+    }
+  }
+
+  @Test
+  void skipsIndexesAlsoIfTheClockIsBehindThatOfTheOldCluster() throws IOException {
+    node.time.advance(Duration.ofMinutes(1));
+    restore(node, save());
+    byte[] archive = save();
+    long highest = writeOften(node);
+
+    var next = new TestServer();
+    restore(next, archive);
+
+    assertThat(next.store.snapshot().index()).isGreaterThan(highest);
+  }
+
+  /// Returns the last index.
+  private static long writeOften(TestServer server) {
+    for (int i = 0; i < 200; i++) {
+      server.put("busy", "" + i);
+    }
+    return server.store.snapshot().index();
+  }
+
+  private void restore(TestServer server, byte[] archive) {
+    var _ =
+        server
+            .run(new SnapshotOperations.Restore(new ByteArrayInputStream(archive), spool, false))
+            .join();
+  }
+
   private final List<Long> answered = new ArrayList<>();
 
   /// Asks and notes the index of the answer in `answered`, now or when it comes.

@@ -321,7 +321,8 @@ class StateUpgradeTest {
             log.close();
           }
         };
-    return new StateUpgrade(slow, store::snapshot, pool, new Reports(), () -> {});
+    return new StateUpgrade(
+        slow, store::snapshot, pool, new Reports(), new IndexJump(time, () -> ""), () -> {});
   }
 
   @Test

@@ -116,10 +116,11 @@ public final class ActivityWatches implements Workload {
     }
 
     NavigableMap<Long, Activity> byId() {
-      while (readStates <= states.latest()) {
-        Activity.after(states.get(readStates++), byId.isEmpty() ? 0 : byId.lastKey(), WatchSet.NONE)
+      for (Snapshot state : states.from(readStates)) {
+        Activity.after(state, byId.isEmpty() ? 0 : byId.lastKey(), WatchSet.NONE)
             .forEachRemaining(row -> byId.put(row.id(), row));
       }
+      readStates = states.latest() + 1;
       return byId;
     }
   }

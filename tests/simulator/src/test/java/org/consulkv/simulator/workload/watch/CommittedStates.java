@@ -1,13 +1,13 @@
 package org.consulkv.simulator.workload.watch;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.consulkv.ports.Invariant;
 import org.consulkv.server.Server;
 import org.consulkv.simulator.cluster.Node;
@@ -18,11 +18,11 @@ import org.consulkv.state.store.Store;
 /// Every state that the cluster has committed, with the time of its commit. A store outside the
 /// cluster applies the log, so no server is ever ahead of it.
 ///
-/// States are named by their index, which counts commands and continues across a restore.
+/// States are named by their index, which counts commands and jumps at a restore.
 ///
 /// Threading: confined to the simulation's thread.
 final class CommittedStates {
-  private final List<Snapshot> states = new ArrayList<>();
+  private final NavigableMap<Long, Snapshot> states = new TreeMap<>();
 
   /// The index of the latest state at each time of a commit.
   private final NavigableMap<Long, Long> byTime = new TreeMap<>();
@@ -33,7 +33,7 @@ final class CommittedStates {
   CommittedStates(SimulatedCluster cluster) {
     this.cluster = cluster;
     var store = new Store();
-    states.add(store.snapshot());
+    states.put(0L, store.snapshot());
     cluster
         .logs()
         .observeCommits((command, term) -> {
@@ -42,15 +42,18 @@ final class CommittedStates {
           var _ = store.apply(List.of(command));
           Snapshot state = store.snapshot();
           if (state.index() > latest()) {
-            states.add(state);
-            Invariant.check(state.index() == latest(), "state %d skips an index", state.index());
+            Invariant.check(
+                state.index() == latest() + 1 || state.index() == state.restoreIndex(),
+                "state %d skips an index",
+                state.index());
+            states.put(state.index(), state);
             byTime.put(cluster.world().nowNanos(), state.index());
           }
         });
   }
 
   long latest() {
-    return states.size() - 1L;
+    return states.lastKey();
   }
 
   /// The index of the latest state that a server is known to have had. Later writes cannot have
@@ -84,11 +87,19 @@ final class CommittedStates {
   }
 
   Snapshot get(long index) {
-    return states.get(Math.toIntExact(index));
+    return Objects.requireNonNull(states.floorEntry(index)).getValue();
+  }
+
+  /// The states from this index on, in order.
+  Collection<Snapshot> from(long least) {
+    return states.tailMap(least, true).values();
   }
 
   /// The index of the earliest state from `least` on that passes the test.
   OptionalLong first(long least, Predicate<Snapshot> test) {
-    return LongStream.rangeClosed(least, latest()).filter(it -> test.test(get(it))).findFirst();
+    return states.tailMap(least, true).entrySet().stream()
+        .filter(it -> test.test(it.getValue()))
+        .mapToLong(Map.Entry::getKey)
+        .findFirst();
   }
 }

@@ -1,0 +1,62 @@
+package org.consulkv.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.simulator.http.Request;
+import org.consulkv.simulator.workload.Caller;
+import org.consulkv.testkit.seed.Gen;
+import org.junit.jupiter.api.Test;
+
+/// Fencing tokens keep rising when new clusters replace each other, and all restore one snapshot.
+/// Each cluster is a simulation of its own, which restores after the previous one has ended.
+class RestoredFencingTest {
+  private Bytes snapshot = Bytes.EMPTY;
+  private long highestToken;
+  private long endNanos;
+
+  @Test
+  void tokensRiseAcrossClustersThatRestoreTheSameSnapshot() {
+    var gen = new Gen(1, 1);
+    Script.run(
+        gen,
+        1,
+        operator -> {
+          snapshot = operator.require(Request.get("/v1/snapshot")).body();
+          lockRepeatedly(operator);
+        });
+    for (int i = 0; i < 2; i++) {
+      Script.run(
+          gen,
+          1,
+          operator -> {
+            operator.sleep(Duration.ofNanos(Math.max(1, endNanos - operator.world().nowNanos())));
+            operator.require(Request.put("/v1/snapshot", snapshot));
+            lockRepeatedly(operator);
+          });
+    }
+  }
+
+  private void lockRepeatedly(Caller caller) {
+    caller.require(
+        Request.put("/v1/catalog/register", "{\"Node\": \"locks\", \"Address\": \"10.1.0.2\"}"));
+    String session =
+        caller
+            .require(Request.put("/v1/session/create", "{\"Node\": \"locks\", \"NodeChecks\": []}"))
+            .json()
+            .path("ID")
+            .asText();
+    for (int i = 0; i < 50; i++) {
+      long token =
+          Long.parseLong(
+              caller
+                  .require(Request.put("/v1/kv/lock?details&acquire=" + session, ""))
+                  .header("X-Consul-Fence"));
+      assertThat(token).isGreaterThan(highestToken).isLessThan(1L << 53);
+      highestToken = token;
+      caller.require(Request.put("/v1/kv/lock?release=" + session, ""));
+    }
+    endNanos = caller.world().nowNanos();
+  }
+}
