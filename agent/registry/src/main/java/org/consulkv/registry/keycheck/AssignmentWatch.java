@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -45,6 +46,13 @@ final class AssignmentWatch implements AutoCloseable {
     /// Called after the last page. Returns whether it needs the same list again.
     boolean complete();
 
+    /// Whether it needs the list again after a wait that has ended without a change, because it
+    /// cannot repeat its reports without it.
+    boolean needsRepetition();
+
+    /// Completes when it can take another page.
+    CompletableFuture<Void> awaitRoom();
+
     /// Called when a restore has replaced the results that the servers had.
     void restored();
   }
@@ -66,7 +74,26 @@ final class AssignmentWatch implements AutoCloseable {
     if (pages == 0) {
       position = Position.START;
     }
-    return client.awaitAssigned(digest, position.from());
+    var page = new CompletableFuture<AssignmentPage>();
+    var _ = listener.awaitRoom().thenRun(() -> fetch(page));
+    return page;
+  }
+
+  private void fetch(CompletableFuture<AssignmentPage> page) {
+    if (page.isCancelled()) {
+      return;
+    }
+    var call = AsyncErrors.attempt(() -> client.awaitAssigned(digest, position.from()));
+    var _ = AsyncErrors.cancelling(call, page);
+    AsyncErrors.whenDone(
+        call,
+        (answer, failure) -> {
+          if (failure == null) {
+            page.complete(answer);
+          } else {
+            page.completeExceptionally(failure);
+          }
+        });
   }
 
   /// The digest is that of what was received, so a change between two pages ends the next wait.
@@ -88,6 +115,8 @@ final class AssignmentWatch implements AutoCloseable {
         return new WatchLoop.Next(pages, Duration.ZERO);
       }
       digest = listener.complete() ? UNKNOWN : sum;
+    } else if (listener.needsRepetition()) {
+      digest = UNKNOWN;
     }
     return new WatchLoop.Next(0, Durations.multiply(PAUSE, pages));
   }

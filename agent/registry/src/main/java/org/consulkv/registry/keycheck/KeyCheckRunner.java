@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.time.Durations;
 import org.consulkv.checks.CheckRunners;
@@ -55,13 +56,14 @@ public final class KeyCheckRunner implements AutoCloseable {
   private final CheckRunners runners;
   private final Map<String, Assignment> assigned = new HashMap<>();
 
-  /// The ids of the checks that did not fit. Each takes far less memory than one that runs.
-  private final Set<String> refused = new HashSet<>();
-
-  /// The ids of those assigned and refused checks that the current list has named so far.
+  /// The ids of those assigned checks that the current list has named so far.
   private final Set<String> listed = new HashSet<>();
 
+  /// Whether a check of the current list did not fit. Any number may not, so they are not kept:
+  /// each list reports them again.
   private boolean overflowed;
+
+  private boolean warned;
 
   /// By the id of the assignment, which is also the name of the definition.
   private final Map<String, CheckDefinition> running = new HashMap<>();
@@ -106,6 +108,7 @@ public final class KeyCheckRunner implements AutoCloseable {
   private synchronized void assign(List<Assignment> checks, boolean first) {
     if (first) {
       listed.clear();
+      overflowed = false;
     }
     Duration spread = Durations.multiply(SPREAD, assigned.size() + checks.size());
     for (Assignment check : checks) {
@@ -119,27 +122,24 @@ public final class KeyCheckRunner implements AutoCloseable {
     }
   }
 
-  /// Starts or refuses a new check. Returns false if there is no room even to report the refusal.
+  /// Starts a new check. If it does not fit, reports it as critical and returns false.
   private boolean admit(Assignment check, Duration spread) {
     if (memory.tryReserve(CallerId.SYSTEM, check.memoryBytes())) {
-      refused.remove(check.id());
       assigned.put(check.id(), check);
 
       start(check, spread);
       return true;
     }
-    if (!overflowed) {
+    if (!warned) {
       LOG.atWarn()
           .addKeyValue("running", running.size())
           .log(
               "no memory for more key health checks; remove some, or give the agent a larger heap");
-      overflowed = true;
+      warned = true;
     }
-    if (refused.size() < 4 * memory.limitBytes() / Binding.OwnCheck.PROBE_BYTES
-        && refused.add(check.id())) {
-      cannotRun(check, NO_MEMORY);
-    }
-    return refused.contains(check.id());
+    overflowed = true;
+    results.addOnce(cannotRun(check, NO_MEMORY));
+    return false;
   }
 
   /// Returns whether this has made room for refused checks.
@@ -147,10 +147,12 @@ public final class KeyCheckRunner implements AutoCloseable {
     List<Assignment> removed =
         assigned.values().stream().filter(check -> !listed.contains(check.id())).toList();
     removed.forEach(this::stop);
-    refused.stream().filter(id -> !listed.contains(id)).forEach(results::remove);
-    refused.retainAll(listed);
-    overflowed &= !refused.isEmpty();
-    return !removed.isEmpty() && !refused.isEmpty();
+    warned = overflowed;
+    return !removed.isEmpty() && overflowed;
+  }
+
+  private synchronized boolean hasOverflowed() {
+    return overflowed;
   }
 
   private void start(Assignment check, Duration spread) {
@@ -158,15 +160,15 @@ public final class KeyCheckRunner implements AutoCloseable {
     try {
       definition = definition(check);
     } catch (IllegalArgumentException e) {
-      cannotRun(check, String.valueOf(e.getMessage()));
+      results.add(cannotRun(check, String.valueOf(e.getMessage())));
       return;
     }
     running.put(check.id(), definition);
     runners.start(definition, spread, client.resumedStatus(check.id()).orElse(null));
   }
 
-  private void cannotRun(Assignment check, String reason) {
-    add(check.id(), CheckStatus.CRITICAL.text(), KeyFailure.CANNOT_RUN + reason);
+  private static CheckResult cannotRun(Assignment check, String reason) {
+    return result(check.id(), CheckStatus.CRITICAL.text(), KeyFailure.CANNOT_RUN + reason);
   }
 
   /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
@@ -196,16 +198,16 @@ public final class KeyCheckRunner implements AutoCloseable {
   @SuppressWarnings("ReferenceEquality") // a result may be that of an earlier start of this check
   private synchronized void received(CheckDefinition check, String status, String output) {
     if (running.get(check.name()) == check) {
-      add(check.name(), status, output);
+      results.add(result(check.name(), status, output));
     }
   }
 
-  private void add(String id, String status, String output) {
+  private static CheckResult result(String id, String status, String output) {
     int length = Math.min(output.length(), ResultValidator.MAX_OUTPUT_LENGTH);
     if (length > 0 && Character.isHighSurrogate(output.charAt(length - 1))) {
       length--;
     }
-    results.add(new CheckResult(id, status, output.substring(0, length)));
+    return new CheckResult(id, status, output.substring(0, length));
   }
 
   private final class Assignments implements AssignmentWatch.Listener {
@@ -217,6 +219,16 @@ public final class KeyCheckRunner implements AutoCloseable {
     @Override
     public boolean complete() {
       return stopUnlisted();
+    }
+
+    @Override
+    public boolean needsRepetition() {
+      return hasOverflowed();
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitRoom() {
+      return results.awaitRoom();
     }
 
     @Override

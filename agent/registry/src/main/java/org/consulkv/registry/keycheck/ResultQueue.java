@@ -3,11 +3,14 @@ package org.consulkv.registry.keycheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -33,6 +36,9 @@ final class ResultQueue implements AutoCloseable {
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
   private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
+  /// Unsent results of [#addOnce] above which their source has to wait.
+  private static final int MAX_BACKLOG = 8192;
+
   private final KeyCheckClient client;
   private final Timers timers;
   private final RandomSource randomSource;
@@ -43,6 +49,13 @@ final class ResultQueue implements AutoCloseable {
 
   private final Map<String, CheckResult> deferred = new HashMap<>();
   private final SequencedSet<String> unsent = new LinkedHashSet<>();
+
+  /// The ids of those published results that are dropped when the servers have them.
+  private final Set<String> once = new HashSet<>();
+
+  /// Completes, and is replaced, after each report that leaves no excess backlog.
+  private CompletableFuture<Void> room = new CompletableFuture<>();
+
   private boolean sending;
   private boolean failing;
   private @Nullable Scheduled repetition;
@@ -57,6 +70,9 @@ final class ResultQueue implements AutoCloseable {
 
   synchronized void add(CheckResult result) {
     String id = result.ownId();
+    if (once.contains(id)) {
+      remove(id);
+    }
     CheckResult last = published.get(id);
     if (result.equals(last)) {
       deferred.remove(id);
@@ -71,12 +87,27 @@ final class ResultQueue implements AutoCloseable {
     }
   }
 
+  /// Sends a result until the servers have it, and does not keep it for repetitions.
+  synchronized void addOnce(CheckResult result) {
+    once.add(result.ownId());
+    publish(result);
+  }
+
+  /// Completes when so few results of [#addOnce] are unsent that the caller may add more.
+  synchronized CompletableFuture<Void> awaitRoom() {
+    if (once.size() <= MAX_BACKLOG) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return room.copy();
+  }
+
   /// Drops the results of a check that has stopped.
   synchronized void remove(String id) {
     deferrals.cancel(id);
     deferred.remove(id);
     published.remove(id);
     unsent.remove(id);
+    once.remove(id);
   }
 
   private synchronized void endDelay(String id) {
@@ -117,8 +148,23 @@ final class ResultQueue implements AutoCloseable {
     List<CheckResult> batch = takeBatch();
     if (!batch.isEmpty()) {
       AsyncErrors.whenDone(
-          AsyncErrors.attempt(() -> client.report(batch)), (_, failure) -> sent(batch, failure));
+          AsyncErrors.attempt(() -> client.report(batch)), (_, failure) -> {
+            sent(batch, failure);
+            announceRoom();
+          });
     }
+  }
+
+  private void announceRoom() {
+    CompletableFuture<Void> awaited;
+    synchronized (this) {
+      if (once.size() > MAX_BACKLOG) {
+        return;
+      }
+      awaited = room;
+      room = new CompletableFuture<>();
+    }
+    awaited.complete(null); // without the lock, because the waiter calls the client
   }
 
   private synchronized List<CheckResult> takeBatch() {
@@ -144,6 +190,11 @@ final class ResultQueue implements AutoCloseable {
             .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
             .log("failed to report key health check results, will retry");
       }
+    } else {
+      batch.stream()
+          .map(CheckResult::ownId)
+          .filter(id -> once.contains(id) && !unsent.contains(id))
+          .forEach(this::remove);
     }
     failing = failure != null;
     schedule(failing ? randomSource.around(RETRY_PAUSE) : Duration.ZERO);

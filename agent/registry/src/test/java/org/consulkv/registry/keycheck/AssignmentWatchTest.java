@@ -53,5 +53,15 @@ class AssignmentWatchTest implements KeyCheckClient, AssignmentWatch.Listener {
   }
 
   @Override
+  public boolean needsRepetition() {
+    return false;
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public void restored() {}
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
@@ -14,6 +15,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.discovery.checks.Assignment;
 import org.consulkv.server.discovery.checks.AssignmentPage;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
@@ -114,6 +116,54 @@ class KeyCheckRunnerTest {
     assertThat(client.digest).isNotEqualTo(tcp("a").digest() + broken("b").digest());
     client.query.complete(remaining);
     assertThat(runner.size()).isOne();
+  }
+
+  @Test
+  void reportsEveryCheckThatDoesNotFitAsCritical() {
+    client.query.complete(new AssignmentPage(true, broken("a", 5000), "b", 1));
+    time.advance(Duration.ZERO);
+    client.query.complete(new AssignmentPage(true, broken("b", 5000), "", 1));
+    time.advance(ofSeconds(1));
+
+    assertThat(client.reported().stream().map(CheckResult::ownId).distinct().count())
+        .isEqualTo(10_000);
+    assertThat(client.reported()).allMatch(result -> result.status().equals("critical"));
+  }
+
+  @Test
+  void readsNoFurtherPageWhileManyRefusalsAreUnsent() {
+    client.failsReports = true;
+    client.query.complete(new AssignmentPage(true, broken("a", 5000), "b", 1));
+    time.advance(Duration.ZERO);
+    client.query.complete(new AssignmentPage(true, broken("b", 5000), "c", 1));
+    time.advance(ofSeconds(10));
+    assertThat(client.from).isEqualTo("b");
+
+    client.failsReports = false;
+    time.advance(ofSeconds(10));
+    assertThat(client.from).isEqualTo("c");
+    assertThat(client.reported()).hasSize(10_000);
+    runner.close();
+    assertThat(client.query).isCancelled();
+  }
+
+  @Test
+  void reportsItsRefusalsAgainAfterARestore() {
+    var all = new AssignmentPage(true, broken("a", 100), "", 1);
+    client.query.complete(all);
+    time.advance(ofSeconds(1));
+    client.reports.clear();
+
+    client.query.complete(new AssignmentPage(false, List.of(), "", 7));
+    time.advance(ofSeconds(1));
+    assertThat(client.digest).isNotEqualTo(all.checks().stream().mapToLong(Assignment::digest).sum());
+    client.query.complete(new AssignmentPage(true, all.checks(), "", 7));
+    time.advance(ofSeconds(1));
+    assertThat(client.reported()).hasSize(100);
+  }
+
+  private static List<Assignment> broken(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(number -> broken(prefix + number)).toList();
   }
 
   @Test
