@@ -7,12 +7,13 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.health.KeyFailure;
 import org.jspecify.annotations.Nullable;
 
 /// A check of this agent, with its current status and output.
 ///
 /// @param check as it should be in the catalog
-/// @param definition how the check runs; null for a maintenance check
+/// @param definition how the check runs; null for a maintenance check, and one that may not run
 public record LocalCheck(
     Check check, @Nullable CheckDefinition definition, String token, Origin origin) {
 
@@ -76,6 +77,12 @@ public record LocalCheck(
 
   LocalCheck with(String status, String output) {
     return new LocalCheck(check.withResult(status, output), definition, token, origin);
+  }
+
+  /// The same check, critical for this reason and without a definition that could be run.
+  LocalCheck unableToRun(String reason) {
+    return new LocalCheck(
+        check.withResult(Check.CRITICAL, KeyFailure.CANNOT_RUN + reason), null, token, origin);
   }
 
   /// The same check after its service was renamed.

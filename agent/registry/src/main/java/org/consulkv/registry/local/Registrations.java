@@ -533,17 +533,17 @@ public final class Registrations {
     definitionReload.define(definitions);
   }
 
-  /// Registers a saved check.
+  /// Registers a saved check. If this agent does not allow such checks, it is critical and does not
+  /// run: without it, its service would pass.
   ///
-  /// @return false if a check with its id exists, its service does not exist, or this agent does
-  ///   not allow such checks
+  /// @return false if a check with its id exists, or its service does not exist
   boolean restore(LocalCheck saved) {
-    LocalCheck check = withSavedState(saved);
-    boolean refused =
-        check.definition() != null
-            && settings.refusal(check.definition(), Origin.LOCAL).isPresent();
-    if (refused
-        || reservedIdProblem(check.id(), check.serviceId()).isPresent()
+    LocalCheck check =
+        Optional.ofNullable(saved.definition())
+            .flatMap(definition -> settings.refusal(definition, Origin.LOCAL))
+            .map(saved::unableToRun)
+            .orElseGet(() -> withSavedState(saved));
+    if (reservedIdProblem(check.id(), check.serviceId()).isPresent()
         || state.check(check.id()).isPresent()
         || !state.put(check)) {
       return false;

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +84,31 @@ class SavedStateTest {
     before.registrations.heartbeat("ttl", CheckStatus.PASSING, "fine");
     LocalCheck check = restarted(Definitions.NONE).state.check("ttl").orElseThrow();
     assertThat(check.check().status()).isEqualTo("critical");
+  }
+
+  @Test
+  void aSavedCheckThatMayNotRunIsCriticalUntilItIsDeregistered() {
+    SimulatedAgent before = agent();
+    before.service("{\"Name\":\"web\"}");
+    var script =
+        SimulatedAgent.serviceOf(
+            """
+            {"Name":"web","Check":{"Args":["true"],"Interval":"1s","Status":"passing"}}
+            """);
+    // As an agent that allowed scripts has saved it.
+    Service web = before.state.service("web").orElseThrow().service();
+    new RegistrationFiles(directory, web.node())
+        .save(LocalCheck.of(web.node(), script.checks().getFirst(), web, true, Origin.REMOTE));
+
+    restarted(Definitions.NONE);
+    SimulatedAgent after = restarted(Definitions.NONE);
+
+    assertThat(after.state.checksOf("web"))
+        .singleElement()
+        .matches(it -> it.check().status().equals("critical"))
+        .matches(it -> it.check().output().contains("Scripts are disabled"));
+    after.registrations.deregisterCheck("service:web");
+    assertThat(restarted(Definitions.NONE).state.checks()).isEmpty();
   }
 
   @Test
