@@ -1,6 +1,7 @@
 package org.consulkv.http;
 
 import io.netty.util.AsciiString;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -29,6 +30,13 @@ import org.jspecify.annotations.Nullable;
 final class RouteHandler implements RequestHandler {
   private static final AsciiString NAMESPACE = AsciiString.cached("X-Consul-Namespace");
   private static final AsciiString PARTITION = AsciiString.cached("X-Consul-Partition");
+
+  private static final String KEYS = "/v1/kv/";
+
+  /// Our other paths that return keys. A configuration for Consul does not know them, so they are
+  /// blocked together with [#KEYS].
+  private static final List<String> KEY_VIEWS =
+      List.of("/v1/kv-", "/v1/internal/ui/folder", "/v1/internal/ui/entries");
 
   /// The paths of objects that have a namespace in Consul Enterprise, besides the routes with
   /// [Route.Trait#REFUSES_NAMESPACES].
@@ -170,7 +178,8 @@ final class RouteHandler implements RequestHandler {
 
   private boolean isBlocked() {
     for (String prefix : request.api().config().http().blockEndpoints()) {
-      if (request.path().startsWith(prefix)) {
+      if (request.path().startsWith(prefix)
+          || (KEYS.startsWith(prefix) && KEY_VIEWS.stream().anyMatch(request.path()::startsWith))) {
         return true;
       }
     }
