@@ -101,13 +101,17 @@ final class AgentShutdown {
   }
 
   private void reload(Agent running) {
+    ReloadResult request = ReloadResult.open(System.getenv());
+    String result = "The reload has failed; see the agent's log";
     manager.reloading();
     try {
       running.reload();
-    } catch (AgentException _) {
-      return; // the agent has logged it and keeps its configuration
+      result = ReloadResult.OK;
+    } catch (AgentException e) {
+      result = "The agent keeps its former configuration: " + e.getMessage(); // it has logged that
     } finally {
       manager.ready();
+      request.finish(result);
     }
   }
 

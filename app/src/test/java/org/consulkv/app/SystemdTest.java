@@ -1,6 +1,7 @@
 package org.consulkv.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.Bootstrap;
@@ -13,6 +14,7 @@ import io.netty.channel.epoll.EpollDomainDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainDatagramPacket;
 import io.netty.channel.unix.DomainSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.environment.process.SystemdNotifier;
+import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +60,45 @@ class SystemdTest {
     }
     SystemdNotifier.of(Map.of("NOTIFY_SOCKET", "")).ready();
     SystemdNotifier.of(Map.of()).ready();
+  }
+
+  /// The unit counts status 1 as a success.
+  @Test
+  void theReloadOfTheUnitFailsIfTheAgentRefusesTheConfiguration() throws Exception {
+    String unit =
+        Files.readString(Path.of("src/dist/share/consul.service"))
+            .replace("\\\n", " ")
+            .replace("$$", "$")
+            .replace("/run/consul", folder.toString());
+    String script =
+        """
+        export %s
+        mkdir config
+        consul agent -dev -config-dir=config >agent.log 2>&1 \\
+          -hcl 'ports { http = -1 dns = -1 serf_wan = -1 server = %d serf_lan = %d }' &
+        export MAINPID=$!
+        await grep -q 'agent running' agent.log
+        reload() { echo "$1" >config/a.hcl; %s && echo "status 0" || echo "status $?"; }
+        reload 'log_level = "debug"'
+        reload 'log_levle = "info"'
+        reload 'check { id = "a" name = "a" ttl = "1m" service_id = "absent" }'
+        reload ''
+        """
+            .formatted(
+                setting(unit, "Environment"),
+                FreePort.next(),
+                FreePort.next(),
+                setting(unit, "ExecReload"));
+
+    assertThat(BashScript.run(script, folder, Map.of()))
+        .containsSubsequence("status 0", "log_levle", "status 2", "absent", "status 2", "status 0");
+  }
+
+  private static String setting(String unit, String name) {
+    return unit.lines()
+        .filter(line -> line.startsWith(name + "="))
+        .map(line -> line.substring(name.length() + 1))
+        .collect(joining(" "));
   }
 
   /// Receives datagrams on a Unix socket, like systemd.

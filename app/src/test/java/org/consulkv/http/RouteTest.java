@@ -91,7 +91,8 @@ class RouteTest {
   void blockingTheKeysAlsoBlocksOurOtherPathsToThem() throws IOException {
     try (RunningApi api = new RunningApi("http_config { block_endpoints = [\"/v1/kv/\"] }");
         RawClient client = api.client()) {
-      for (String path : List.of("internal/ui/folder", "internal/ui/entries", "kv-history/a", "kv-health/a")) {
+      for (String path :
+          List.of("internal/ui/folder", "internal/ui/entries", "kv-history/a", "kv-health/a")) {
         assertThat(client.get("/v1/" + path).answer().status()).as(path).isEqualTo(403);
       }
       assertThat(client.get("/v1/internal/ui/services").answer().status()).isEqualTo(200);

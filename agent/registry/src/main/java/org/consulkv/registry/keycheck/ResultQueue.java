@@ -148,7 +148,8 @@ final class ResultQueue implements AutoCloseable {
     List<CheckResult> batch = takeBatch();
     if (!batch.isEmpty()) {
       AsyncErrors.whenDone(
-          AsyncErrors.attempt(() -> client.report(batch)), (_, failure) -> {
+          AsyncErrors.attempt(() -> client.report(batch)),
+          (_, failure) -> {
             sent(batch, failure);
             announceRoom();
           });

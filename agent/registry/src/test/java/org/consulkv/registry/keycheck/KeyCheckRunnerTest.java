@@ -156,7 +156,8 @@ class KeyCheckRunnerTest {
 
     client.query.complete(new AssignmentPage(false, List.of(), "", 7));
     time.advance(ofSeconds(1));
-    assertThat(client.digest).isNotEqualTo(all.checks().stream().mapToLong(Assignment::digest).sum());
+    assertThat(client.digest)
+        .isNotEqualTo(all.checks().stream().mapToLong(Assignment::digest).sum());
     client.query.complete(new AssignmentPage(true, all.checks(), "", 7));
     time.advance(ofSeconds(1));
     assertThat(client.reported()).hasSize(100);
