@@ -27,6 +27,7 @@ import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.routing.acl.AclReplication;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.routing.acl.RemoteTokens;
+import org.consulkv.routing.acl.TokenRechecks;
 import org.consulkv.routing.query.QueryFailover;
 import org.consulkv.routing.router.CallWorkers;
 import org.consulkv.routing.router.Cluster;
@@ -71,6 +72,7 @@ import org.jspecify.annotations.Nullable;
 /// @param operations runs the operations that this agent starts by itself
 /// @param tokens the tokens that this agent uses for its own calls
 /// @param tokenSource resolves the tokens of callers
+/// @param rechecks keeps the cache of that source current; null for a server
 record ClusterNode(
     @Nullable ServerNode serverNode,
     Optional<NodeClaims> claims,
@@ -81,7 +83,8 @@ record ClusterNode(
     Cluster operations,
     ReloadableConfig reloadable,
     AgentTokens tokens,
-    TokenSource tokenSource)
+    TokenSource tokenSource,
+    @Nullable TokenRechecks<String> rechecks)
     implements AutoCloseable {
   /// @param fatal receives the error that stopped a server's log permanently
   /// @throws AgentException if a server's port is in use, its directory cannot be used, or the
@@ -178,7 +181,8 @@ record ClusterNode(
         operations,
         reloadable,
         tokens,
-        server.tokens());
+        server.tokens(),
+        null);
   }
 
   private static void configureRemovals(Server server, AgentConfig config) {
@@ -219,6 +223,9 @@ record ClusterNode(
             Optional.empty(),
             new RpcMethods(),
             (_, _, _) -> {});
+    var remoteTokens = new RemoteTokens(operations, config.acl());
+    TokenRechecks<String> rechecks = remoteTokens.keepCurrent(router);
+    rollback.add(rechecks::close);
     return new ClusterNode(
         null,
         Optional.empty(),
@@ -229,7 +236,8 @@ record ClusterNode(
         operations,
         reloadable,
         tokens,
-        new RemoteTokens(operations, config.acl()));
+        remoteTokens,
+        rechecks);
   }
 
   private static RequestLog requestLog(
@@ -362,6 +370,9 @@ record ClusterNode(
 
   @Override
   public void close() {
+    if (rechecks != null) {
+      rechecks.close();
+    }
     router.close();
     if (serverNode != null) {
       serverNode.close();

@@ -2,6 +2,7 @@ package org.consulkv.cache.view;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -244,6 +245,12 @@ final class Subscription<E> {
     if (token.isEmpty()) {
       token = secret;
     }
+  }
+
+  /// The secret of the token; empty if there is none, or no reader has brought it since the view
+  /// was loaded from disk.
+  Optional<String> secret() {
+    return Optional.of(token).filter(it -> !it.isEmpty());
   }
 
   /// Records a request. A blocking query counts once, however often it looks at the view.
@@ -559,6 +566,7 @@ final class Subscription<E> {
   private void publish(State<E> previous, State<E> current, boolean byPoll) {
     boolean hasChanged = !Objects.equals(current.view(), previous.view());
     if (hasChanged) {
+      views.tokens.received(this);
       views.changed(this);
     }
     if (!current.replaced.equals(previous.replaced)) {

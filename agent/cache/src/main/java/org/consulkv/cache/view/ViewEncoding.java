@@ -145,7 +145,8 @@ final class ViewEncoding {
   }
 
   /// Returns empty if the view is too long.
-  static Optional<SavedView> saved(Cluster cluster, Views.Key key, Reply<View<?>> view) {
+  static Optional<SavedView> saved(
+      Cluster cluster, Views.Key key, String accessor, Reply<View<?>> view) {
     Operation request = request(key.subject(), null, 0);
     CallMethod<Operation, Object> method = cluster.<Object>declarationOf(request).method();
     return result(view.value())
@@ -163,7 +164,8 @@ final class ViewEncoding {
                     view.provenance(),
                     Optional.empty(),
                     "",
-                    0)));
+                    0),
+                accessor));
   }
 
   private static <E> Optional<Object> result(View<E> view) {

@@ -75,6 +75,8 @@ import org.jspecify.annotations.Nullable;
 /// - A linearizable read is answered only after a call that started after its arrival. It never
 ///   gets the stale view.
 /// - Every answer without a call passes [CachePolicy] and a check of the token's expiry.
+/// - While a server is reachable, [ViewTokens] confirms the token of every view within
+///   `acl.token_ttl`.
 /// - A view that [Invalidation] has found outdated answers no new reader until a server has
 ///   answered for it again.
 ///
@@ -107,6 +109,7 @@ public final class Views implements AutoCloseable {
   private volatile Runnable onInvalidation = () -> {};
   private volatile boolean closed;
   final Invalidation invalidation = new Invalidation();
+  final ViewTokens tokens;
 
   /// The instances that streams have selected from views.
   final ViewHistory selections;
@@ -132,6 +135,7 @@ public final class Views implements AutoCloseable {
     probe =
         new ServerProbe(
             context, () -> subscriptions.values().stream().anyMatch(Subscription::isFollowed));
+    tokens = new ViewTokens(this, context.cluster(), policy.tokenTtl());
     expiry = PeriodicTask.every("view_expiry", context.timers(), EXPIRY_INTERVAL, this::expire);
     expiry.startAfter(EXPIRY_INTERVAL);
   }
@@ -236,6 +240,10 @@ public final class Views implements AutoCloseable {
             token, 0, _ -> Bytes.owning(Sha256.of(token.getBytes(UTF_8))));
   }
 
+  boolean isAnonymous(Bytes tokenHash) {
+    return tokenHash.equals(hash(""));
+  }
+
   /// Reports that a view has changed or ended.
   void changed(Subscription<?> subscription) {
     changes.incrementAndGet();
@@ -248,6 +256,11 @@ public final class Views implements AutoCloseable {
       subscriptions.remove(subscription.key(), subscription);
     }
     memory.count(subscription).forEach(Subscription::close);
+  }
+
+  /// Reports a change that must be saved, although no view has changed.
+  void markChanged() {
+    changes.incrementAndGet();
   }
 
   /// A number that grows whenever a view changes or ends.
@@ -307,7 +320,7 @@ public final class Views implements AutoCloseable {
   }
 
   /// Applies the test to every view, and notifies the listener if any was outdated.
-  private void invalidate(Invalidation.Test test, boolean isRevoked) {
+  void invalidate(Invalidation.Test test, boolean isRevoked) {
     boolean hasFound = false;
     for (Subscription<?> subscription : oldestFirst()) {
       hasFound |= subscription.invalidate(test, isRevoked);
@@ -318,7 +331,7 @@ public final class Views implements AutoCloseable {
   }
 
   /// The order of the map differs between processes, because some subjects hash by identity.
-  private List<Subscription<?>> oldestFirst() {
+  List<Subscription<?>> oldestFirst() {
     return subscriptions.values().stream()
         .sorted(Comparator.comparingLong(Subscription::number))
         .toList();
@@ -514,7 +527,11 @@ public final class Views implements AutoCloseable {
           long nowNanos = context.clock().nanos();
           return copy == null || copy.hasExpired(nowNanos)
               ? Stream.empty()
-              : ViewEncoding.saved(context.cluster(), subscription.key(), copy.asReply(nowNanos))
+              : ViewEncoding.saved(
+                  context.cluster(),
+                  subscription.key(),
+                  tokens.accessor(subscription.key().tokenHash()),
+                  copy.asReply(nowNanos))
                   .stream();
         });
   }
@@ -540,6 +557,7 @@ public final class Views implements AutoCloseable {
               .add(
                   ReplyHeader.of(key.datacenter(), from.cluster(), from.stateIndex(), true), false);
           if (subscriptions.putIfAbsent(key, subscription) == null) {
+            tokens.remember(key.tokenHash(), saved.accessor());
             changed(subscription);
             invalidation
                 .ofKnownState(key.datacenter())
@@ -564,6 +582,7 @@ public final class Views implements AutoCloseable {
     closed = true;
     expiry.close();
     probe.close();
+    tokens.close();
     subscriptions.values().forEach(Subscription::close);
   }
 }

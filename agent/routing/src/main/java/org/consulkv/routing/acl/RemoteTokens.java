@@ -1,6 +1,7 @@
 package org.consulkv.routing.acl;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -13,6 +14,7 @@ import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.Reply;
+import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.routing.router.Timelines;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// - `async-cache` does the same, and also uses an old answer while a server is asked for a new
 ///   one.
 ///
+/// The last answer is at most `acl.token_ttl` older than an outage, because [#keepCurrent] also
+/// asks about tokens that are not in use.
+///
 /// No answer is used after its token has expired, or after the history of the servers was replaced.
 ///
 /// Threading: thread-safe; the answers are guarded by its own lock.
@@ -51,7 +56,7 @@ public final class RemoteTokens implements TokenSource {
           .shortIf(found -> found.permissions().rules().size() < 100);
 
   /// An answer can be used by the request that asked for it, whatever the TTL is.
-  private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
+  static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
 
   /// After no server answered, requests apply the down policy at once for this long.
   private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -95,6 +100,8 @@ public final class RemoteTokens implements TokenSource {
 
   /// The cache entry of one secret.
   private static final class Known {
+    private final String secret;
+
     /// The last answer; null before the first one.
     private @Nullable Answer answer;
 
@@ -108,6 +115,10 @@ public final class RemoteTokens implements TokenSource {
 
     private long failedNanos;
     private @Nullable CompletableFuture<Void> asking;
+
+    Known(String secret) {
+      this.secret = secret;
+    }
 
     long memoryBytes() {
       return answer == null
@@ -130,6 +141,41 @@ public final class RemoteTokens implements TokenSource {
             historyReplaced();
           }
         });
+  }
+
+  /// Starts to confirm the cached tokens in the background, until the result is closed.
+  public TokenRechecks<String> keepCurrent(Router router) {
+    var rechecks =
+        new TokenRechecks<>(router, Duration.ofNanos(ttlNanos), this::aging, this::recheck);
+    rechecks.start();
+    return rechecks;
+  }
+
+  /// Returns the secrets of the existing tokens whose answers are not recent.
+  synchronized List<String> aging() {
+    long nowNanos = clock.getAsLong();
+    return known.values().stream()
+        .filter(token -> token.answer != null && token.answer.token().isPresent())
+        .filter(token -> nowNanos - token.answeredNanos >= ttlNanos / 4)
+        .map(token -> token.secret)
+        .toList();
+  }
+
+  /// Replaces an answer, unless a request has asked for a newer one meanwhile. A failure does not
+  /// start the down policy, because the next request may find a server.
+  CompletableFuture<Void> recheck(String secret) {
+    long askedNanos = clock.getAsLong();
+    return servers
+        .apply(secret)
+        .handle((reply, failure) -> answerOf(reply, failure))
+        .thenAccept(answer -> answer.ifPresent(it -> rechecked(secret, askedNanos, it)));
+  }
+
+  private synchronized void rechecked(String secret, long askedNanos, Answer answer) {
+    Known token = known.peek(secret);
+    if (token != null && token.asking == null && token.answeredNanos - askedNanos <= 0) {
+      answered(secret, token, answer);
+    }
   }
 
   /// Ends the use of all answers, because the servers now have other tokens and policies.
@@ -304,7 +350,7 @@ public final class RemoteTokens implements TokenSource {
     Known token;
     CompletableFuture<Void> done = new CompletableFuture<>();
     synchronized (this) {
-      token = known.computeIfAbsent(secret, ENTRY_BYTES, _ -> new Known());
+      token = known.computeIfAbsent(secret, ENTRY_BYTES, Known::new);
       if (isDown(token)) {
         return Optional.empty();
       }

@@ -194,4 +194,32 @@ class RemoteTokensTest {
     assertThat(tokens.refresh("t".repeat(2000))).isEmpty();
     assertThat(asked).isZero();
   }
+
+  @Test
+  void refusesInAnOutageAnUnusedTokenThatWasDeletedBefore() {
+    RemoteTokens tokens = tokens("extend-cache");
+    assertThat(allows(tokens, Access.READ)).isTrue();
+    answer = CompletableFuture.failedFuture(new UnknownTokenException());
+    advance(Duration.ofSeconds(15));
+
+    tokens.aging().forEach(secret -> tokens.recheck(secret).join());
+    reachable = false;
+    advance(Duration.ofMinutes(1));
+
+    assertThatThrownBy(() -> allows(tokens, Access.READ)).isInstanceOf(UnknownTokenException.class);
+    assertThat(tokens.aging()).isEmpty();
+  }
+
+  @Test
+  void aFailedRecheckDoesNotStartTheDownPolicy() {
+    RemoteTokens tokens = tokens("allow");
+    assertThat(allows(tokens, Access.READ)).isTrue();
+    advance(Duration.ofSeconds(30));
+    reachable = false;
+
+    tokens.recheck("t").join();
+    reachable = true;
+
+    assertThat(allows(tokens, Access.WRITE)).isFalse();
+  }
 }
