@@ -99,6 +99,9 @@ export function accessControlTests() {
     await see(page, "At 3:1");
     await marked(page, "critical", 3);
     await field(page, "Rules").fill('key_prefx "a" { policy = "deny" }');
+    await see(page, "a rule that restricts access would not work");
+    await marked(page, "critical", 1);
+    await field(page, "Rules").fill('key_prefx "a" { policy = "read" }');
     await see(page, 'line 1: "key_prefx" is not a kind of rule and has no effect; did you mean "key_prefix"?');
     await marked(page, "warning", 1);
     await field(page, "Rules").fill('key "a" {\n  policy = "raed"\n}');

@@ -170,6 +170,22 @@ class TemplatedPoliciesTest {
   }
 
   @Test
+  void refusesADenialWithoutEffectWhenAPolicyIsCreatedOrUpdated(@TempDir Path directory)
+      throws IOException {
+    Path file = directory.resolve("rules.hcl");
+    Files.writeString(file, "key_prefix \"/secret/\" { policy = \"deny\" }");
+    assertThat(acl("policy create -name=unchanged -rules=acl=\"read\"")).contains("ID:");
+
+    for (String command : List.of("create -name=refused", "update -name=unchanged")) {
+      assertThat(acl("policy " + command + " -rules=@" + file))
+          .startsWith("1 ")
+          .contains("line 1", "write key_prefix \"secret/\"");
+    }
+    assertThat(acl("policy list")).doesNotContain("refused");
+    assertThat(acl("policy read -name=unchanged")).doesNotContain("secret/");
+  }
+
+  @Test
   void anExpandedTokenShowsTheRulesOfItsRoles() {
     assertThat(acl("role create -name=admin -policy-name=global-management")).contains("ID:");
     String token = token("-service-identity=web");

@@ -13,6 +13,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.format.json.JsonDocument;
 import org.consulkv.server.security.acl.RuleParser;
+import org.consulkv.server.security.acl.RuleReview;
 import org.consulkv.testkit.fuzz.FuzzTarget;
 
 /// HCL and its JSON form: as syntax, as the rules of a policy, and as an agent's configuration.
@@ -27,7 +28,7 @@ public class HclFuzzTest extends FuzzTarget {
         () -> RuleParser.parse(text),
         rules -> {
           var _ = Authorizer.of(rules, false);
-          var _ = RuleParser.warnings(text);
+          var _ = RuleReview.of(text).warnings();
         });
     attempt(
         ApiException.class,

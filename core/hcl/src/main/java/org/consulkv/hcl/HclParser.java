@@ -39,10 +39,16 @@ public final class HclParser {
   ///
   /// @param maxValues the number of values, blocks and labels at which parsing stops
   public static SyntaxNode.Fields parse(String text, int maxValues) throws SyntaxException {
+    return parse(text, maxValues, false);
+  }
+
+  /// @param keepsRepeats whether JSON keeps all values of a repeated name, as HCL does
+  public static SyntaxNode.Fields parse(String text, int maxValues, boolean keepsRepeats)
+      throws SyntaxException {
     var values = new ValueCount(maxValues);
     String content = text.startsWith("\ufeff") ? text.substring(1) : text;
     return content.stripLeading().startsWith("{")
-        ? JsonSyntaxParser.parse(content, values)
+        ? JsonSyntaxParser.parse(content, values, keepsRepeats)
         : new HclParser(content, values).entries(Kind.END);
   }
 

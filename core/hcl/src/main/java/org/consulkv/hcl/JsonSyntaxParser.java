@@ -26,7 +26,10 @@ public final class JsonSyntaxParser {
 
   private final ValueCount values;
 
-  private JsonSyntaxParser(JsonParser parser, ValueCount values) {
+  private final boolean keepsRepeats;
+
+  private JsonSyntaxParser(JsonParser parser, ValueCount values, boolean keepsRepeats) {
+    this.keepsRepeats = keepsRepeats;
     this.parser = parser;
     this.values = values;
   }
@@ -43,16 +46,17 @@ public final class JsonSyntaxParser {
 
   /// @throws SyntaxException if the text is not one JSON object
   public static SyntaxNode.Fields parse(String text) throws SyntaxException {
-    return parse(text, new ValueCount(Integer.MAX_VALUE));
+    return parse(text, new ValueCount(Integer.MAX_VALUE), false);
   }
 
-  static SyntaxNode.Fields parse(String text, ValueCount values) throws SyntaxException {
+  static SyntaxNode.Fields parse(String text, ValueCount values, boolean keepsRepeats)
+      throws SyntaxException {
     try (JsonParser parser = FACTORY.createParser(text)) {
       JsonToken first = parser.nextToken();
       if (first == null) {
         throw new SyntaxException("unexpected end of JSON input");
       }
-      SyntaxNode node = new JsonSyntaxParser(parser, values).value(first);
+      SyntaxNode node = new JsonSyntaxParser(parser, values, keepsRepeats).value(first);
       if (!(node instanceof SyntaxNode.Fields fields)) {
         throw new SyntaxException("expected a JSON object, got " + node.kind());
       }
@@ -112,13 +116,18 @@ public final class JsonSyntaxParser {
   }
 
   private SyntaxNode object(int line) throws IOException, SyntaxException {
-    SequencedMap<String, SyntaxNode.Field> fields = new LinkedHashMap<>();
+    List<SyntaxNode.Field> all = new ArrayList<>();
     while (required() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
       int nameLine = parser.currentTokenLocation().getLineNr();
-      fields.putLast(name, new SyntaxNode.Field(name, value(required()), nameLine));
+      all.add(new SyntaxNode.Field(name, value(required()), nameLine));
     }
-    return new SyntaxNode.Fields(List.copyOf(fields.values()), line);
+    if (keepsRepeats) {
+      return new SyntaxNode.Fields(all, line);
+    }
+    SequencedMap<String, SyntaxNode.Field> last = new LinkedHashMap<>();
+    all.forEach(field -> last.putLast(field.name(), field));
+    return new SyntaxNode.Fields(List.copyOf(last.values()), line);
   }
 
   private JsonToken required() throws IOException {

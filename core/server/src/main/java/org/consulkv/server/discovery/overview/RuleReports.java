@@ -26,6 +26,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.RuleParser;
+import org.consulkv.server.security.acl.RuleReview;
 import org.consulkv.server.security.acl.RuleWarning;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -80,7 +81,9 @@ public final class RuleReports {
       Parsed parsed;
       try {
         Authorizer merged = Authorizer.of(RuleParser.parse(text), false);
-        List<RuleWarning> warnings = RuleParser.warnings(text);
+        RuleReview review = RuleReview.of(text);
+        review.requireEffectiveDenials(context.aclSettings().allowByDefault());
+        List<RuleWarning> warnings = review.warnings();
         parsed =
             new Parsed(
                 null,

@@ -122,8 +122,10 @@ public final class LegacyTokens {
 
     @Override
     public CompletableFuture<Token> run(Context context) {
-      var _ = RuleParser.parseLegacy(rules);
       Optional<Token> before = find(context.snapshot(), secret);
+      if (before.filter(token -> token.legacyRules().equals(rules)).isEmpty()) {
+        RuleReview.ofLegacy(rules).requireEffectiveDenials(context.aclSettings().allowByDefault());
+      }
       if (before.filter(token -> !isLegacy(token)).isPresent()) {
         throw ApiException.refused("Cannot use legacy endpoint to modify a non-legacy token");
       }

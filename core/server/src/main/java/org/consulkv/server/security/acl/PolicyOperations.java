@@ -23,7 +23,7 @@ public final class PolicyOperations {
 
   /// Logs and returns the rules of a written policy that have no effect.
   public static List<RuleWarning> logWarnings(Policy policy) {
-    List<RuleWarning> warnings = RuleParser.warnings(policy.rules());
+    List<RuleWarning> warnings = RuleReview.of(policy.rules()).warnings();
     for (RuleWarning warning : warnings) {
       LOG.atWarn()
           .addKeyValue("policy", policy.name())
@@ -44,9 +44,12 @@ public final class PolicyOperations {
   /// @param datacenters where it is valid; empty for everywhere
   public record NewPolicy(
       String id, String name, String description, String rules, List<String> datacenters) {
+    private void reviewRules(Context context) {
+      RuleReview.of(rules).requireEffectiveDenials(context.aclSettings().allowByDefault());
+    }
+
     private Policy validated(AclId chosen) {
       EntryValidator.datacenters(datacenters);
-      RuleParser.parse(rules);
       return new Policy(chosen, name, description, rules, datacenters, 0, 0);
     }
   }
@@ -67,6 +70,7 @@ public final class PolicyOperations {
             "Invalid Policy: A Policy with Name \"" + name + "\" already exists");
       }
       EntryValidator.policyName(name, false);
+      policy.reviewRules(context);
       return AclWrite.store(context, policy.validated(AclWrite.newId(context)), true);
     }
   }
@@ -93,6 +97,9 @@ public final class PolicyOperations {
         }
       }
       EntryValidator.policyName(policy.name(), Policy.isBuiltIn(id));
+      if (!policy.rules().equals(before.rules())) {
+        policy.reviewRules(context);
+      }
       return AclWrite.store(context, policy.validated(id), false);
     }
   }

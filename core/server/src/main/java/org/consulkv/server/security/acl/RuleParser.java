@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the rules of a policy, HCL or JSON: `key_prefix "app/" { policy = "read" }`, `operator =
 /// "write"`. Blocks and settings with unknown names are ignored, as in Consul, and reported by
-/// [#warnings]. Names are compared without case.
+/// [RuleReview]. Names are compared without case.
 public final class RuleParser {
   private static final String UNREADABLE = "Failed to parse ACL rules: ";
   private static final String PREFIX = "_prefix";
@@ -33,14 +33,11 @@ public final class RuleParser {
   /// apply one name to a list of rules.
   private static final int MAX_REPEATED_CHARS = 64 * 1024;
 
-  /// Warnings are sent in response headers, for which proxies allow only a few kilobytes.
-  private static final int MAX_WARNINGS = 8;
-
   private static final String POLICY = "policy";
-  private static final String INTENTIONS = "intentions";
+  static final String INTENTIONS = "intentions";
 
   /// The names that are valid at the top level.
-  private static final List<String> KINDS = kinds();
+  static final List<String> KINDS = kinds();
 
   /// Whether rules for a name are for all names that start with it.
   private final boolean legacy;
@@ -48,35 +45,17 @@ public final class RuleParser {
   private final List<Rule> rules = new ArrayList<>();
   private final Map<Resource, Rule> unnamed = new EnumMap<>(Resource.class);
   private final List<IgnoredName> ignored = new ArrayList<>();
-  private final List<Wildcard> wildcards = new ArrayList<>();
+  private final List<Written> written = new ArrayList<>();
   private long remainingNameChars;
 
-  /// A rule whose name contains a `*`, which matches only itself.
-  private record Wildcard(Resource resource, String name, int line) {
-    RuleWarning warning() {
-      return new RuleWarning(RuleWarning.Kind.WILDCARD, line, text());
-    }
-
-    private String text() {
-      String start = name.substring(0, name.indexOf('*'));
-      return "line "
-          + line
-          + ": the * in "
-          + IgnoredName.shown(name)
-          + " is not a wildcard and matches only itself; "
-          + resource.word()
-          + PREFIX
-          + " "
-          + IgnoredName.shown(start)
-          + " covers all names that start with the text before it";
-    }
-  }
+  /// A value that the text gives for a rule, also if another one overrides it.
+  record Written(Rule rule, int line) {}
 
   /// Rules that cannot be parsed, or that have an invalid value.
   public static final class InvalidRules extends ApiException {
     private final int line;
 
-    private InvalidRules(int line, String message) {
+    InvalidRules(int line, String message) {
       super(ErrorKind.REFUSED, message);
       this.line = line;
     }
@@ -113,37 +92,39 @@ public final class RuleParser {
   ///
   /// @throws ApiException as [#parse]
   public static List<String> ignoredNames(String text) {
-    return afterReading(text).ignored.stream()
+    return afterReading(text, false, false).ignored.stream()
         .filter(ignored -> ignored.rule().isEmpty())
         .map(IgnoredName::name)
         .distinct()
         .toList();
   }
 
-  /// Describes the first rules and fields that have no effect, each with its line and the valid
-  /// names, then those with a `*` that looks like a wildcard, and counts the rest.
-  ///
-  /// @throws ApiException as [#parse]
-  public static List<RuleWarning> warnings(String text) {
-    RuleParser parser = afterReading(text);
-    int rest = parser.ignored.size() + parser.wildcards.size() - MAX_WARNINGS;
-    return Stream.concat(
-            Stream.concat(
-                    parser.ignored.stream().map(IgnoredName::warning),
-                    parser.wildcards.stream().map(Wildcard::warning))
-                .limit(MAX_WARNINGS),
-            rest > 0
-                ? Stream.of(
-                    new RuleWarning(
-                        RuleWarning.Kind.OMITTED, 0, "further names without effect: " + rest))
-                : Stream.empty())
-        .toList();
+  /// @param keepsRepeats whether to read the values that JSON loses to a repeated name
+  static RuleParser afterReading(String text, boolean legacy, boolean keepsRepeats) {
+    RuleParser parser = new RuleParser(legacy);
+    var _ = parser.read(text, keepsRepeats);
+    return parser;
   }
 
-  private static RuleParser afterReading(String text) {
-    RuleParser parser = new RuleParser(false);
-    var _ = parser.read(text);
-    return parser;
+  List<Rule> rules() {
+    return rules;
+  }
+
+  List<Written> written() {
+    return written;
+  }
+
+  List<IgnoredName> ignored() {
+    return ignored;
+  }
+
+  /// The rule that a top-level name stands for, with an empty name and no access.
+  static Optional<Rule> kind(String name) {
+    String word = Ascii.lower(name);
+    boolean prefix = word.endsWith(PREFIX);
+    return Optional.ofNullable(
+            Resource.find(prefix ? word.substring(0, word.length() - PREFIX.length()) : word))
+        .map(resource -> new Rule(resource, "", prefix, Access.DENY));
   }
 
   /// Reads the rules of a token that was created before Consul 1.4: a rule for a name is for all
@@ -199,26 +180,28 @@ public final class RuleParser {
   }
 
   private List<Rule> read(String text) {
+    return read(text, false);
+  }
+
+  private List<Rule> read(String text, boolean keepsRepeats) {
     remainingNameChars = (long) text.length() + MAX_REPEATED_CHARS;
     SyntaxNode.Fields tree;
     try {
-      tree = HclParser.parse(text, MAX_VALUES);
+      tree = HclParser.parse(text, MAX_VALUES, keepsRepeats);
     } catch (SyntaxException e) {
       throw new InvalidRules(e.line(), UNREADABLE + e.getMessage());
     }
     for (SyntaxNode.Field entry : tree.entries()) {
-      String word = Ascii.lower(entry.name());
-      boolean prefix = word.endsWith(PREFIX);
-      Resource resource =
-          Resource.find(prefix ? word.substring(0, word.length() - PREFIX.length()) : word);
-      if (resource == null
-          || resource == Resource.INTENTION
-          || (prefix && (legacy || !resource.isNamed()))) {
-        ignored.add(new IgnoredName(entry.name(), entry.line(), "", KINDS));
+      Rule kind = kind(entry.name()).orElse(null);
+      if (kind == null
+          || kind.resource() == Resource.INTENTION
+          || (kind.prefix() && (legacy || !kind.resource().isNamed()))) {
+        ignored.add(new IgnoredName(entry, "", KINDS, null));
         continue;
       }
+      Resource resource = kind.resource();
       if (resource.isNamed()) {
-        readBlocks(resource, word, prefix || legacy, entry.value());
+        readBlocks(resource, Ascii.lower(entry.name()), kind.prefix() || legacy, entry.value());
       } else {
         readSetting(resource, entry.value());
       }
@@ -238,6 +221,7 @@ public final class RuleParser {
     if (!empty) {
       Rule rule = Rule.exact(resource, "", single(resource, value));
       unnamed.put(resource, rule);
+      written.add(new Written(rule, value.line()));
       rules.add(rule);
     }
   }
@@ -304,7 +288,12 @@ public final class RuleParser {
     int earlier = ignored.size();
     for (SyntaxNode.Field field : settings.entries()) {
       if (!fields.contains(Ascii.lower(field.name()))) {
-        ignored.add(new IgnoredName(field.name(), field.line(), word, fields));
+        ignored.add(
+            new IgnoredName(field, word, fields, new Rule(resource, name, prefix, Access.DENY)));
+      } else if (field.value() instanceof SyntaxNode.Text(String value, int line)) {
+        Resource target = Ascii.same(field.name(), POLICY) ? resource : Resource.INTENTION;
+        Access.parse(Ascii.lower(value))
+            .ifPresent(it -> written.add(new Written(new Rule(target, name, prefix, it), line)));
       }
     }
     SyntaxNode.Text policy = text(settings, POLICY, resource);
@@ -324,9 +313,6 @@ public final class RuleParser {
         access(resource, Ascii.lower(policy.value()))
             .orElseThrow(() -> invalid(word, policy, in(word, name), resource));
     rules.add(new Rule(resource, name, prefix, access));
-    if (name.contains("*")) {
-      wildcards.add(new Wildcard(resource, name, settings.line()));
-    }
     if (resource == Resource.SERVICE) {
       rules.add(
           new Rule(Resource.INTENTION, name, prefix, intentions(word, name, settings, access)));

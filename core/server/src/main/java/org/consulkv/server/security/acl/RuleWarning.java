@@ -14,6 +14,10 @@ public record RuleWarning(Kind kind, int line, String text) {
     UNKNOWN_NAME,
     /// A name contains a `*`.
     WILDCARD,
+    /// A name is spelled so that it misses what it seems to cover, such as `/app/`.
+    UNMATCHED_NAME,
+    /// Another value for the same name wins.
+    OVERRIDDEN,
     /// Counts the warnings that were omitted.
     OMITTED;
 

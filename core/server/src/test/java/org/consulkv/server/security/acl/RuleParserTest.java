@@ -181,7 +181,7 @@ class RuleParserTest {
         }
         node "n" { policy = "read" intentions = "read" }
         """;
-    assertThat(RuleParser.warnings(rules))
+    assertThat(warnings(rules))
         .map(RuleWarning::text)
         .containsExactly(
             "line 1: \"keys_prefix\" is not a kind of rule and has no effect; did you mean"
@@ -191,17 +191,21 @@ class RuleParserTest {
             "line 6: \"intentions\" is not a field of node rules and has no effect; expected"
                 + " policy");
     assertThat(RuleParser.ignoredNames(rules)).containsExactly("keys_prefix");
-    assertThat(RuleParser.warnings(Policy.globalManagement().rules())).isEmpty();
+    assertThat(warnings(Policy.globalManagement().rules())).isEmpty();
   }
 
   @Test
   void boundsTheNumberAndLengthOfWarnings() {
     List<String> warnings =
-        RuleParser.warnings(("x".repeat(1000) + " = 1\n").repeat(100)).stream()
+        warnings(("x".repeat(1000) + " = 1\n").repeat(100)).stream()
             .map(RuleWarning::text)
             .toList();
     assertThat(warnings).hasSize(9).endsWith("further names without effect: 92");
     assertThat(String.join("", warnings)).hasSizeLessThan(3000);
+  }
+
+  private static List<RuleWarning> warnings(String rules) {
+    return RuleReview.of(rules).warnings();
   }
 
   private static void assertRefused(String rules, String message) {
@@ -215,13 +219,13 @@ class RuleParserTest {
   void warnsOfAStarInAName() {
     String rules = "operator = \"read\"\nkey_prefix \"teams/pay/*\" { policy = \"write\" }";
 
-    assertThat(RuleParser.warnings(rules))
+    assertThat(warnings(rules))
         .map(RuleWarning::text)
         .containsExactly(
             "line 2: the * in \"teams/pay/*\" is not a wildcard and matches only itself; key_prefix"
                 + " \"teams/pay/\" covers all names that start with the text before it");
     assertThat(RuleParser.ignoredNames(rules)).isEmpty();
-    assertThat(RuleParser.warnings("service \"*\" { policy = \"read\" }\n".repeat(20)))
+    assertThat(warnings("service \"*\" { policy = \"read\" }\n".repeat(20)))
         .map(RuleWarning::text)
         .hasSize(9)
         .first()
@@ -232,7 +236,7 @@ class RuleParserTest {
   @Test
   void reportsTheKindAndLineOfEachWarning() {
     assertThat(
-            RuleParser.warnings(
+            warnings(
                 "keys = 1\nwormhole = 1\nwormhole_prefix = 1\nkey \"*\" { policy = \"read\" }"))
         .map(warning -> warning.line() + " " + warning.kind().text())
         .containsExactly("1 unknown-name", "2 foreign-rule", "3 unknown-name", "4 wildcard");
