@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.base.binary.Bytes;
@@ -17,13 +18,17 @@ public final class RecordingStateMachine implements StateMachine<Long> {
   /// A command that makes a snapshot unreadable, like a later version of the state.
   public static final String OF_A_LATER_RELEASE = "later-release";
 
+  /// A command that replaces each [#SECRET] by an empty text.
   public static final String PURGE = "purge";
+
+  public static final String SECRET = "former-secret";
 
   private final List<String> commands = new ArrayList<>();
   private final List<Integer> entrySizes = new CopyOnWriteArrayList<>();
   private volatile Runnable beforeApply = () -> {};
 
   private volatile long stagedBytes;
+  private volatile long erasureIndex;
 
   public void stagedBytes(long bytes) {
     stagedBytes = bytes;
@@ -35,10 +40,8 @@ public final class RecordingStateMachine implements StateMachine<Long> {
   }
 
   @Override
-  public boolean erasesData(Long position) {
-    synchronized (commands) {
-      return commands.get(position.intValue() - 1).equals(PURGE);
-    }
+  public long erasureIndex() {
+    return erasureIndex;
   }
 
   /// Runs on the apply thread before each entry.
@@ -53,6 +56,10 @@ public final class RecordingStateMachine implements StateMachine<Long> {
     synchronized (commands) {
       for (Bytes command : entry) {
         commands.add(command.toUtf8());
+        if (commands.getLast().equals(PURGE)) {
+          Collections.replaceAll(commands, SECRET, "");
+          erasureIndex = commands.size();
+        }
         outcomes.add((long) commands.size());
       }
     }
@@ -91,6 +98,7 @@ public final class RecordingStateMachine implements StateMachine<Long> {
     synchronized (commands) {
       commands.clear();
       commands.addAll(restored);
+      erasureIndex = commands.lastIndexOf(PURGE) + 1L;
     }
   }
 

@@ -38,10 +38,10 @@ public interface StateMachine<R> {
     return 0;
   }
 
-  /// Whether the command with this outcome has erased data for good, so that the log must not keep
-  /// copies of its files that it does not need.
-  default boolean erasesData(R outcome) {
-    return false;
+  /// Identifies the last command that has erased data for good, so that the log must delete the
+  /// files from before it; 0 if there was none. A snapshot keeps it. It must be cheap.
+  default long erasureIndex() {
+    return 0;
   }
 
   /// An immutable state.

@@ -81,8 +81,8 @@ public final class InstrumentedStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
-  public boolean erasesData(R outcome) {
-    return machine.erasesData(outcome);
+  public long erasureIndex() {
+    return machine.erasureIndex();
   }
 
   @Override

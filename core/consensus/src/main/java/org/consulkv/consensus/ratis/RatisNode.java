@@ -328,6 +328,11 @@ public final class RatisNode<R> implements EarlyElection.Voter {
     return log.purge(last).thenApply(_ -> log.getStartIndex());
   }
 
+  /// Closes the segment with this entry, if it is still open, so that it can be purged.
+  public void closeSegmentOf(long index) throws IOException {
+    OpenSegment.closeIfItHas(division.getRaftLog(), index);
+  }
+
   /// Lets Ratis apply the entries that were committed before its start, without a leader.
   ///
   /// @return the last of them that the log has

@@ -1,7 +1,6 @@
 package org.consulkv.consensus.repair;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.base.file.DirectInput;
@@ -58,9 +56,8 @@ import org.slf4j.LoggerFactory;
 ///   those that the snapshot covers. So the server loses no entry that it acknowledged, and its
 ///   votes need no restriction.
 ///
-/// It also deletes the files that repairs have set aside, because they hold former values of keys.
-/// A purge of a key deletes them at once. A server does not notice a purge that precedes its repair
-/// or arrives within a snapshot, so they also expire after a day.
+/// It also deletes the files that repairs have set aside after a day, because they hold former
+/// values of keys.
 ///
 /// Threading: thread-safe. Rounds run on a thread of their own, which owns the fields that are not
 /// volatile.
@@ -85,7 +82,6 @@ public final class Scrubber implements AutoCloseable {
   private volatile ServerCondition condition = ServerCondition.HEALTHY;
   private volatile long staleTerm;
   private final AtomicBoolean woken = new AtomicBoolean();
-  private final AtomicBoolean discarding = new AtomicBoolean();
   private int damagedRounds;
   private boolean repairing;
   private long bytes;
@@ -124,31 +120,6 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Deletes all files that were set aside, in the background.
-  public void discardSetAside() {
-    if (discarding.compareAndSet(false, true)) {
-      try {
-        thread.execute(this::discardIfAsked);
-      } catch (RejectedExecutionException _) {
-        // The server is stopping. It applies the purge again when it starts.
-      }
-    }
-  }
-
-  private void discardIfAsked() {
-    try {
-      if (discarding.getAndSet(false)) {
-        directory.quarantine().empty();
-        directory.snapshots().deleteSetAside();
-      }
-    } catch (IOException | UncheckedIOException e) {
-      discarding.set(true);
-      LOG.atWarn()
-          .addKeyValue("error", e.getMessage())
-          .log("failed to delete corrupt files after a purge, will retry");
-    }
-  }
-
   public ServerCondition condition() {
     return condition;
   }
@@ -168,7 +139,6 @@ public final class Scrubber implements AutoCloseable {
   /// Verifies the files once, advances a repair, and returns the pause before the next round.
   private Duration round() {
     RaftState running = node.get();
-    discardIfAsked();
     try {
       Optional<Finding> found = running == null ? Optional.empty() : find(running.commitIndex());
       if (running != null && found.isEmpty() && staleTerm != 0) {

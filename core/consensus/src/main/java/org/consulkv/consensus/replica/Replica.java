@@ -34,6 +34,7 @@ public final class Replica<R> {
   private volatile @Nullable Restored restored;
   private final AtomicLong restoredBytes = new AtomicLong();
   private volatile Runnable onErasure = () -> {};
+  private volatile Erasure erasure = new Erasure(0, -1);
   private final AppliedBytes bytes = new AppliedBytes();
 
   /// Futures that complete when an entry is applied, by its index.
@@ -50,6 +51,10 @@ public final class Replica<R> {
   /// @param commands number of commands applied since this process started
   /// @param bytes total length of these commands
   public record Captured(SnapshotImage image, TermIndex at, long commands, long bytes) {}
+
+  /// @param index see [StateMachine#erasureIndex]
+  /// @param entry no later entry has the erased data, nor does a snapshot that covers this one
+  public record Erasure(long index, long entry) {}
 
   /// A snapshot that has replaced the state, with the counts of [Captured] at that time.
   record Restored(SnapshotFiles.Snapshot snapshot, long commands, long bytes) {}
@@ -94,8 +99,13 @@ public final class Replica<R> {
     return bytes;
   }
 
-  /// Sets the action that follows a command that [erases data][StateMachine#erasesData]. It runs on
-  /// the apply thread, and must not block.
+  /// The last erasure of the state.
+  public Erasure erasure() {
+    return erasure;
+  }
+
+  /// Sets the action that follows a change of the [#erasure]. It runs on the apply thread, and must
+  /// not block.
   public void onErasure(Runnable action) {
     onErasure = action;
   }
@@ -120,16 +130,12 @@ public final class Replica<R> {
       long total = commands + entry.size();
       commands = total;
       applied = at;
+      noteErasure();
     } catch (Throwable broken) { // an Error as well: nothing more may be applied
       fatal.accept(broken);
       throw broken;
     } finally {
       lock.unlock();
-    }
-    for (R outcome : outcomes) {
-      if (machine.erasesData(outcome)) {
-        onErasure.run();
-      }
     }
     if (local != null) {
       local.complete(outcomes);
@@ -192,10 +198,19 @@ public final class Replica<R> {
       machine.enterTerm(snapshot.at().getTerm());
       applied = snapshot.at();
       restored = new Restored(snapshot, commands, bytes.total());
+      noteErasure();
     } finally {
       lock.unlock();
     }
     completeWaiting();
+  }
+
+  private void noteErasure() {
+    long index = machine.erasureIndex();
+    if (index != erasure.index()) {
+      erasure = new Erasure(index, applied.getIndex());
+      onErasure.run();
+    }
   }
 
   private static long length(List<Bytes> commands) {

@@ -61,7 +61,12 @@ public final class LogDirectory {
   /// Exists while the state differs from that of the majority.
   private static final String DIVERGED_FILE = "diverged";
 
+  /// Has the index of the last complete erasure. It is outside of the group's directory, so that it
+  /// survives a repair.
+  private static final String ERASED_FILE = "erased";
+
   private static final String TERM = "term";
+  private static final String INDEX = "index";
 
   private final RatisLogConfig config;
   private final Path group;
@@ -102,6 +107,27 @@ public final class LogDirectory {
 
   public RaftMetadataBackup metadata() {
     return metadata;
+  }
+
+  /// The index of the last [complete erasure][#completeErasure]; 0 if none is known.
+  public long erasedIndex() {
+    return CheckedProperties.read(config.directory().resolve(ERASED_FILE))
+        .map(values -> values.get(INDEX))
+        .map(Long::valueOf)
+        .orElse(0L);
+  }
+
+  /// Deletes the files of repairs and aborted transfers, and records the erasure. The segments and
+  /// the snapshots from before its entry must be deleted already.
+  public void completeErasure(long index, long entry) throws IOException {
+    quarantine.empty();
+    new SnapshotReceiver(snapshots).discardUpTo(entry);
+    // A power failure must not bring back a file and keep the record.
+    DurableFiles.syncDirectory(current);
+    DurableFiles.syncDirectory(snapshots.directory());
+    DurableFiles.write(
+        config.directory().resolve(ERASED_FILE),
+        CheckedProperties.encode(Map.of(INDEX, Long.toString(index))));
   }
 
   /// Verifies the log, restores the vote and the members, and truncates a damaged end. A server of

@@ -161,6 +161,12 @@ public final class SnapshotFiles {
     return "snapshot." + at.getTerm() + "_" + at.getIndex();
   }
 
+  /// Whether a file is named like a snapshot that ends at or before this entry.
+  static boolean endsBy(Path file, long entry) {
+    Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+    return name.matches() && Long.parseLong(name.group(2)) <= entry;
+  }
+
   /// Renames a damaged snapshot so that it is not read again but can be examined until the next one
   /// is written.
   public void setAside(Snapshot damaged) throws IOException {
@@ -169,11 +175,6 @@ public final class SnapshotFiles {
         directory.resolve(damaged.file().getFileName() + SET_ASIDE_SUFFIX),
         StandardCopyOption.REPLACE_EXISTING);
     newestFirst();
-  }
-
-  /// Deletes the snapshots that were [set aside][#setAside].
-  public void deleteSetAside() throws IOException {
-    deleteAll(SET_ASIDE_SUFFIX);
   }
 
   private void deleteAll(String suffix) throws IOException {
@@ -202,7 +203,7 @@ public final class SnapshotFiles {
       }
     }
     deleteAll(DurableFiles.TEMPORARY_SUFFIX);
-    deleteSetAside();
+    deleteAll(SET_ASIDE_SUFFIX);
     newestFirst();
   }
 

@@ -179,6 +179,18 @@ public final class SnapshotReceiver implements StateMachineStorage {
     FileTrees.delete(replaced);
   }
 
+  /// Deletes partly received snapshots that end at or before an applied entry. Their transfers were
+  /// aborted, or are needless.
+  void discardUpTo(long entry) throws IOException {
+    if (Files.exists(incoming)) {
+      try (Stream<Path> files = Files.walk(incoming)) {
+        for (Path file : files.filter(file -> SnapshotFiles.endsBy(file, entry)).toList()) {
+          DurableFiles.delete(file);
+        }
+      }
+    }
+  }
+
   /// Deletes parts of other snapshots, whose transfer was aborted: only one is received at a time.
   private void deleteAbandoned(Path current) throws IOException {
     try (Stream<Path> folders = Files.list(incoming)) {

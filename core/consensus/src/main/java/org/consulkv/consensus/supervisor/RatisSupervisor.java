@@ -18,6 +18,7 @@ import org.consulkv.consensus.peer.RatisPeers;
 import org.consulkv.consensus.ratis.RaftRpc;
 import org.consulkv.consensus.ratis.RatisNode;
 import org.consulkv.consensus.ratis.RatisStateMachine;
+import org.consulkv.consensus.repair.Eraser;
 import org.consulkv.consensus.repair.PeerRepair;
 import org.consulkv.consensus.repair.Scrubber;
 import org.consulkv.consensus.replica.LogRetention;
@@ -94,6 +95,7 @@ public final class RatisSupervisor<R> {
   private final LogLoader loader;
   private final PeerRepair repair;
   private final Scrubber scrubber;
+  private final Eraser eraser;
   private final SnapshotScheduler<R> snapshots;
   private final ScheduledExecutorService thread =
       ThreadPool.scheduling("raft-supervisor", new ThreadPoolExecutor.AbortPolicy());
@@ -159,7 +161,7 @@ public final class RatisSupervisor<R> {
             config, replica, directory, loader, rpc, () -> !closed && probe.isRunning());
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
-    replica.onErasure(scrubber::discardSetAside);
+    eraser = new Eraser(directory, replica, snapshots, this::node, timers);
     rpc.threads().restartWith(this::restartRatis);
     outage = beforeStart();
   }
@@ -193,6 +195,7 @@ public final class RatisSupervisor<R> {
     }
     snapshots.takeWhenDue(thread);
     scrubber.start();
+    eraser.start();
   }
 
   /// Whether a failed start can be retried in the background: there are other voters, and the files
@@ -311,6 +314,7 @@ public final class RatisSupervisor<R> {
     }
     repair.close();
     scrubber.close();
+    eraser.close();
     probe.close();
     thread.shutdownNow();
     snapshots.close();

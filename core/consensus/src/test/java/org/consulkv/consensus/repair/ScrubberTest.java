@@ -58,7 +58,8 @@ class ScrubberTest {
 
       server.commit(RecordingStateMachine.PURGE);
 
-      Await.until(() -> Files.notExists(snapshot));
+      Await.until(() -> Files.exists(server.config().directory().resolve("erased")));
+      assertThat(snapshot).doesNotExist();
       assertThat(repairs).allSatisfy(folder -> assertThat(folder).isEmptyDirectory());
     }
   }

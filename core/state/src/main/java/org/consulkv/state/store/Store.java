@@ -331,8 +331,8 @@ public final class Store implements StateMachine<Outcome> {
   }
 
   @Override
-  public boolean erasesData(Outcome outcome) {
-    return outcome instanceof HistoryOutcome.Purged;
+  public long erasureIndex() {
+    return purgeIndex;
   }
 
   /// Writing the image waits for the [#exactSnapshot].
