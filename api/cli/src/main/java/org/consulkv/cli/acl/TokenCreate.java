@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import org.consulkv.cli.command.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class TokenCreate extends AclWriteCommand {
   private final Flag sink =
       flags.string(
           "token-sink-file", "FILE", "Saves the secret in this file instead of printing it");
+  private final SecretFile sinkFile = new SecretFile(flags, "the -token-sink-file");
 
   public TokenCreate(HclReader hcl) {
     super(AclKind.TOKEN, true);
@@ -58,6 +60,11 @@ public final class TokenCreate extends AclWriteCommand {
 
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
+    if (sink.isSet()) {
+      sinkFile.requireUsable(Path.of(sink.text()));
+    } else if (sinkFile.mayBeReplaced()) {
+      throw new CommandError("Error! -replace needs -token-sink-file");
+    }
     JsonObject token =
         new JsonObject()
             .put("AccessorID", accessor.text())
@@ -83,7 +90,11 @@ public final class TokenCreate extends AclWriteCommand {
       return token;
     }
     try {
-      TokenSink.write(Path.of(sink.text()), token.text("SecretID"));
+      Path file = Path.of(sink.text());
+      if (sinkFile.isProtected(file)) {
+        throw new IOException("another program has written " + file + " meanwhile");
+      }
+      TokenSink.write(file, token.text("SecretID"));
     } catch (IOException e) {
       throw new CommandError(
           "The token was created, but its secret was not saved: " + FileErrors.describe(e),

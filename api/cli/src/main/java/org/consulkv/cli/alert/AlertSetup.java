@@ -1,5 +1,6 @@
 package org.consulkv.cli.alert;
 
+import org.consulkv.cli.command.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ public final class AlertSetup extends AlertCommand {
       flags.string("heartbeat-url", "URL", "Dead man's switch, which gets a request every minute");
   private final Flag prefix =
       flags.list("key-prefix", "PREFIX", "Also reports the checks and locks of these keys");
+  private final SecretFile secretFile = new SecretFile(flags, "FILE");
 
   public AlertSetup() {
     super("Error setting up alerts");
@@ -68,19 +70,18 @@ public final class AlertSetup extends AlertCommand {
       return failWithHelp(
           "Too many arguments (expected 0 or 1, got " + arguments.size() + ")", terminal);
     }
-    if (arguments.isEmpty()) {
+    if (arguments.isEmpty() && secretFile.mayBeReplaced()) {
+      return terminal.fail("Error! -replace needs a FILE");
+    } else if (arguments.isEmpty()) {
       terminal.print(configuration(name, createToken(name, client)).stripTrailing());
       return ExitCode.OK;
     }
 
     Path file = Path.of(arguments.getFirst()).toAbsolutePath();
-    Path directory = Objects.requireNonNull(file.getParent());
     if (!file.toString().endsWith(".hcl")) {
       return terminal.fail("FILE must end with .hcl, or agents do not read it");
     }
-    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      return terminal.fail(failure() + ": cannot write to the directory " + directory);
-    }
+    secretFile.requireUsable(file);
     write(file, configuration(name, createToken(name, client)));
     terminal.print(
         "Wrote "

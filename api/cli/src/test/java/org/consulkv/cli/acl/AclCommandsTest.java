@@ -42,7 +42,7 @@ class AclCommandsTest {
   @Test
   void savesTheSecretOfANewTokenInsteadOfPrintingIt(@TempDir Path folder) throws IOException {
     agent.on("PUT /v1/acl/token", 200, TOKEN);
-    Path file = Files.writeString(folder.resolve("web.token"), "earlier");
+    Path file = Files.createFile(folder.resolve("web.token"));
     assertThat(
             shell.run(
                 "acl", "token", "create", "-service-identity=web", "-token-sink-file=" + file))
@@ -54,14 +54,42 @@ class AclCommandsTest {
   }
 
   @Test
-  void namesTheTokenWhoseSecretCannotBeSaved(@TempDir Path folder) throws IOException {
+  void replacesTheFileOfAnotherTokenOnlyOnRequest(@TempDir Path folder) throws IOException {
     agent.on("PUT /v1/acl/token", 200, TOKEN);
-    Path file = Files.createFile(folder.resolve("file")).resolve("web.token");
-    assertThat(
-            shell.run(
-                "acl", "token", "create", "-service-identity=web", "-token-sink-file=" + file))
-        .isOne();
-    assertThat(shell.err()).contains("was not saved", "consul acl token read -id=" + ID);
+    Path file = Files.writeString(folder.resolve("db.token"), "earlier");
+    String sink = "-token-sink-file=" + file;
+    assertThat(shell.run("acl", "token", "create", "-service-identity=web", sink)).isOne();
+    assertThat(shell.err()).contains("-replace").doesNotContain("earlier");
+    assertThat(agent.requests()).isEmpty();
+    assertThat(file).hasContent("earlier");
+
+    assertThat(shell.run("acl", "token", "create", "-service-identity=web", "-replace", sink))
+        .isZero();
+    assertThat(file).hasContent("s");
+  }
+
+  @Test
+  void createsNoTokenWhoseSecretCannotBeSaved(@TempDir Path folder) throws IOException {
+    agent.on("PUT /v1/acl/token", 200, TOKEN);
+    Path below = Files.createFile(folder.resolve("file")).resolve("web.token");
+    for (Object file : new Object[] {below, folder, ""}) {
+      assertThat(
+              shell.run(
+                  "acl", "token", "create", "-service-identity=web", "-token-sink-file=" + file))
+          .isOne();
+    }
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void theSetupOfAlertsKeepsAFileWithOtherSecrets(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("consul.hcl"), "encrypt = 1");
+    agent.otherwise(401, "ACL support disabled");
+    String url = "-url=http://localhost/hook";
+    assertThat(shell.run("alert", "setup", url, file.toString())).isOne();
+    assertThat(agent.requests()).isEmpty();
+    assertThat(file).hasContent("encrypt = 1");
+    assertThat(shell.run("alert", "setup", url, "-replace", file.toString())).isZero();
   }
 
   @Test
