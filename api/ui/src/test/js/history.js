@@ -80,7 +80,7 @@ export function historyTests() {
     await press(page, "Close");
   });
 
-  browserTest("warns that a rollback deletes a locked key and removes a TTL", async (page, test) => {
+  browserTest("asks before a rollback deletes a locked key, and warns that it removes a TTL", async (page, test) => {
     const { ID } = await agent.put("session/create", {});
     test.after(() => Promise.all([agent.put(`session/destroy/${ID}`), agent.call("DELETE", "kv/held/?recurse")]));
     await agent.put("kv/held/lease", "kept");
@@ -89,9 +89,14 @@ export function historyTests() {
     await visit(page, "kv/held/?tab=changes");
     await see(page, "3 retained changes");
     await press(row(page, "lease").first(), "Roll back to before");
-    await see(page.getByRole("dialog"), "1 key is locked");
+    await see(page.getByRole("dialog"), "would lose its lock on held/leader");
     await see(page.getByRole("dialog"), "loses its TTL of 1h");
-    await press(page, "Cancel");
+    await submit(page, "Roll back");
+    await see(page.getByRole("dialog"), "nothing was changed");
+    assert.equal(await agent.value("held/leader"), "me");
+    await page.getByLabel("Take locks").check();
+    await submit(page, "Roll back");
+    await see(page, "Rolled back 2 keys");
   });
 
   anonymousTest("shows the history to a reader, without rollback and the names of other tokens", async (page) => {

@@ -174,6 +174,22 @@ export function keyTests() {
     await press(page, "Cancel");
   });
 
+  browserTest("deletes a folder with a lock only on request", async (page, test) => {
+    const { ID } = await agent.put("session/create", {});
+    test.after(() => agent.put(`session/destroy/${ID}`));
+    await agent.put("kv/elected/name", "x");
+    await visit(page, "kv/elected/");
+    await press(page, "Delete");
+    await agent.put(`kv/elected/deep/leader?acquire=${ID}`, "me");
+    await page.getByRole("dialog").getByRole("textbox").fill("elected/");
+    await submit(page, "Delete");
+    await see(page, "elected/deep/leader is locked");
+    assert.equal(await agent.value("elected/deep/leader"), "me");
+    await page.getByLabel("Take locks").check();
+    await submit(page, "Delete");
+    await see(page, "Deleted elected/");
+  });
+
   browserTest("asks before it leaves unsaved changes", async (page) => {
     await visit(page, "kv/draft/edit");
     await field(page, "Value").fill("unsaved");

@@ -73,6 +73,9 @@ public final class StateVersion {
   /// its snapshot was saved. Since 2.3.0.
   public static final int INDEX_JUMPS = 5;
 
+  /// A sync keeps TTLs. A sync, a rollback and a transaction can refuse to end a lock. Since 2.3.0.
+  public static final int KEPT_LOCKS_AND_TTLS = 5;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 4;

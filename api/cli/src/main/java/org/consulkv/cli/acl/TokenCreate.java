@@ -1,6 +1,5 @@
 package org.consulkv.cli.acl;
 
-import org.consulkv.cli.command.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +7,7 @@ import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.SecretFile;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.command.TokenSink;
 import org.consulkv.cli.flag.Flag;

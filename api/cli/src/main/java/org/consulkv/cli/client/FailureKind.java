@@ -29,6 +29,8 @@ public enum FailureKind {
   ACL_DISABLED,
   DISABLED,
   TLS_REQUIRED,
+  LOCKED,
+  MISDIRECTED,
   /// An older agent does not know a field of the body.
   UNKNOWN_FIELD,
   /// The connection has failed, or timed out.

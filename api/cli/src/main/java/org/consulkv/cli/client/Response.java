@@ -312,6 +312,11 @@ public final class Response implements AutoCloseable {
     throw unexpected();
   }
 
+  /// Whether the agent names this kind of failure.
+  public boolean hasKind(FailureKind kind) {
+    return FailureKind.of(status, header(FailureKind.HEADER)) == kind;
+  }
+
   /// Returns the error for an unexpected status, with the body as the reason.
   public ClientError unexpected() {
     String reason = text();

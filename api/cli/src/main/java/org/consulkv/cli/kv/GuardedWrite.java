@@ -188,7 +188,7 @@ sealed interface GuardedWrite {
 
     /// Each key gets the flags that it had in [#folder].
     private OptionalLong send(Client client, SyncPlan changes, String index, String text) {
-      return folder.tryApply(client.withTimeout(TIMEOUT), changes, index, text);
+      return folder.tryApply(client.withTimeout(TIMEOUT), changes, index, text, false);
     }
   }
 }

@@ -6,6 +6,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -26,8 +27,8 @@ public final class KvRollback extends ClientCommand {
   private final Flag index =
       flags.string(
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
-  private final Flag recurse =
-      flags.toggle("recurse", "Restores all keys that start with KEY, which may then be omitted");
+  private final Flag recurse = flags.toggle("recurse", "Restores all keys that start with KEY");
+  private final LossFlags losses = new LossFlags(flags);
   private final Flag message = KvWrite.messageFlag(flags);
   private final OutputFormat format = outputFormat();
 
@@ -42,7 +43,8 @@ public final class KvRollback extends ClientCommand {
         "Restores previous values from the key history",
         """
         A single transaction restores the values and flags of that point, and removes
-        keys that were created later. Locks are not restored.
+        keys that were created later. Locks are not restored. If a session would lose
+        one, nothing is written. To restore all keys, give -recurse -all and no KEY.
 
         Without -at, nothing is written: the command prints the plan that undoes the
         last change and the command that applies it, and exits as with -dry-run.
@@ -70,11 +72,14 @@ public final class KvRollback extends ClientCommand {
     }
     String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
     boolean planOnly = dryRun.isOn() || !at.isSet();
+    losses.requireNamed(key, !planOnly);
     String point =
         at.isSet() ? at.text() : Long.toString(LastChange.index(client, key, recurse.isOn()) - 1);
     Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
     request.paramIf(index.isSet(), "cas", index.text());
     request.paramIf(recurse.isOn(), "recurse", "");
+    request.paramIf(key.isEmpty() && !planOnly, "all", "");
+    request.paramIf(losses.breaksLocks() && !planOnly, "break-locks", "");
     message.setUsed(!planOnly);
     request.paramIf(message.isSet() && !planOnly, "message", message.text());
     JsonObject result = request.sendOk().requiredObject();
@@ -84,15 +89,25 @@ public final class KvRollback extends ClientCommand {
     if (planOnly) {
       return printPlan(result, key, terminal);
     }
+    String name = key.isEmpty() ? "all keys" : key;
+    if (result.number("Written") + result.number("Deleted") == 0) {
+      terminal.print("No changes: nothing in " + name + " differs from that point");
+      return ExitCode.OK;
+    }
     terminal.print(
         "Success! Rolled back "
-            + key
+            + name
             + ": "
             + result.number("Written")
             + " written, "
             + result.number("Deleted")
             + " deleted");
     return ExitCode.OK;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return LossFlags.nextSteps(failed, "Roll back fewer keys");
   }
 
   private int printPlan(JsonObject preview, String key, Terminal terminal) {
@@ -116,10 +131,16 @@ public final class KvRollback extends ClientCommand {
       terminal.print("and " + (written + deleted - changes.size()) + " more");
     }
     terminal.print("Plan: " + written + " to write, " + deleted + " to delete");
+    if (!preview.text("EndedLock").isEmpty() && !losses.breaksLocks()) {
+      terminal.error(
+          "Warning! A session would lose its lock on "
+              + Quoting.go(preview.text("EndedLock"))
+              + ", so the plan needs -break-locks");
+    }
     String options = "-at=" + preview.number("At") + " -index=" + preview.number("Index");
     terminal.print(
         at.isSet()
-            ? "To apply it, use " + options
+            ? "To apply it, use " + options + (key.isEmpty() ? " -all" : "")
             : "Nothing was changed. To apply the plan, "
                 + instruction(flags, recurse.isOn() ? "-recurse " + options : options, key));
     return ExitCode.NO_MATCH;
@@ -128,7 +149,9 @@ public final class KvRollback extends ClientCommand {
   /// Says how to run a rollback.
   static String instruction(FlagSet flags, String options, String key) {
     var line = new StringJoiner(" ").add(commandLine(flags, "rollback")).add(options);
-    if (!key.isEmpty()) {
+    if (key.isEmpty()) {
+      line.add("-all");
+    } else {
       line.add((key.startsWith("-") ? "-- " : "") + ShellWords.quote(key));
     }
     return instruction(flags, List.of(line.toString()));

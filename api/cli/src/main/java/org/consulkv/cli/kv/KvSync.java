@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
@@ -32,6 +33,7 @@ public final class KvSync extends ClientCommand {
       flags.toggle("dry-run", "Only prints the plan, and exits with 2 if it has changes");
   private final Flag prune =
       flags.toggle("prune", "Deletes keys that have no file; with -to-files, the reverse");
+  private final LossFlags losses = new LossFlags(flags);
   private final Flag expand =
       flags.toggle("expand", "Writes a key for each value in JSON, YAML and properties files");
   private final Flag message = KvWrite.messageFlag(flags);
@@ -65,10 +67,12 @@ public final class KvSync extends ClientCommand {
         The file DIRECTORY/a/b becomes the key PREFIX/a/b. The command prints what it
         will create, change and delete, and applies all of it at one index. If a file is
         malformed, or a key under PREFIX changes meanwhile, it fails and writes nothing.
+        So it does if a session would lose a lock. Changed keys keep their flags, TTLs,
+        checks and locks.
 
-        PREFIX is a folder; / stands for all keys. With -expand, the value of "host" in
-        db.yaml becomes the key PREFIX/db/host. With -to-files, each file is replaced
-        atomically, but not all of them at once.
+        PREFIX is a folder; / stands for all keys, and -prune then needs -all. With
+        -expand, the value of "host" in db.yaml becomes the key PREFIX/db/host. With
+        -to-files, each file is replaced atomically, but not all of them at once.
 
         With -to-files -watch, all files change at one instant: they are links through
         DIRECTORY/..data, as in a Kubernetes volume. The file of a deleted key is
@@ -93,9 +97,13 @@ public final class KvSync extends ClientCommand {
     if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
       return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
     }
-    guard.validate("to-files");
+    if (toFiles.isOn() && losses.breaksLocks()) {
+      return terminal.fail("Error! -to-files changes no key, so it excludes -break-locks");
+    }
+    guard.validate("to-files", "break-locks");
     requireOptionsOfWatch();
     String prefix = FolderWatch.folder(KeyArgument.of(arguments.subList(1, 2)));
+    losses.requireNamed(prefix, prune.isOn() && !toFiles.isOn() && !dryRun.isOn());
     var exclusions = new Exclusions(hidden.isOn(), exclude.all());
     if (toFiles.isOn() && prune.isOn() && !client.hasToken() && controlsAccess(client)) {
       return terminal.fail(
@@ -104,6 +112,9 @@ public final class KvSync extends ClientCommand {
     }
     try {
       Path directory = Path.of(arguments.getFirst());
+      if (prune.isOn() && isRoot(directory)) {
+        return terminal.fail("Error! With -prune, DIRECTORY must not be the root directory");
+      }
       if (watch.isOn()) {
         return new WatchedFiles(client, prefix, exclusions, terminal)
             .keep(directory, AtomicDirectory.parseMode("mode", mode.text()));
@@ -119,6 +130,16 @@ public final class KvSync extends ClientCommand {
       }
       return ExitCode.FAILED;
     }
+  }
+
+  /// Whether it is what `"$UNSET/"` expands to, in any spelling.
+  static boolean isRoot(Path directory) {
+    return directory.toAbsolutePath().normalize().getParent() == null;
+  }
+
+  @Override
+  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+    return LossFlags.nextSteps(failed, "Skip that key with -exclude");
   }
 
   private void requireOptionsOfWatch() {
@@ -165,7 +186,7 @@ public final class KvSync extends ClientCommand {
         guard.isSet()
             ? guard.run(
                 new GuardedWrite.OfFolder(keys, plan, expected, message.text()), client, terminal)
-            : keys.apply(client, plan, expected, message.text());
+            : keys.apply(client, plan, expected, message.text(), losses.breaksLocks());
     return applied(plan, Long.toString(written), terminal);
   }
 

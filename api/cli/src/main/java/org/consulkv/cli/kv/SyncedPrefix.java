@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
@@ -83,8 +84,9 @@ record SyncedPrefix(
   /// Applies all changes at one index, and returns it. Keys keep their flags.
   ///
   /// @throws CommandError if a key has changed since the expected index
-  long apply(Client client, SyncPlan plan, String expectedIndex, String message) {
-    return tryApply(client, plan, expectedIndex, message)
+  long apply(
+      Client client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
+    return tryApply(client, plan, expectedIndex, message, breaksLocks)
         .orElseThrow(() ->
             new CommandError(
                 "Error! Keys under \""
@@ -95,12 +97,14 @@ record SyncedPrefix(
   }
 
   /// As [#apply], but returns empty if a key has changed.
-  OptionalLong tryApply(Client client, SyncPlan plan, String expectedIndex, String message) {
+  OptionalLong tryApply(
+      Client client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
     Request request =
         client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
     request.paramIfGiven("message", message);
+    request.paramIf(breaksLocks, "break-locks", "");
     try (Response response = withBody(request, plan).send()) {
-      if (response.status() == CONFLICT) {
+      if (response.status() == CONFLICT && !response.hasKind(FailureKind.LOCKED)) {
         return OptionalLong.empty();
       }
       if (response.status() == TOO_LARGE) {

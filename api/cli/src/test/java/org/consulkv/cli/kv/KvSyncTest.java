@@ -42,6 +42,12 @@ class KvSyncTest {
   }
 
   @Test
+  void recognizesTheRootDirectoryThatAnUnsetVariableNames() {
+    assertThat(Stream.of("/", "//", "/.", "/a/..").map(Path::of)).allMatch(KvSync::isRoot);
+    assertThat(KvSync.isRoot(Path.of("/a"))).isFalse();
+  }
+
+  @Test
   void sendsOnlyTheDifferenceInOneRequestAndKeepsFlags() throws IOException {
     files("same=1", "changed=2", "d/new=3");
     keys("same=1", "changed=1", "old=1", "d/=", ".hidden=1", "x.md=1");

@@ -124,6 +124,8 @@ public final class ApiErrors {
               UPGRADE_PENDING,
               TLS_REQUIRED,
               TOO_MANY_CONNECTIONS,
+              LOCKED,
+              MISDIRECTED,
               UNHEALTHY ->
               true;
         };
@@ -150,7 +152,8 @@ public final class ApiErrors {
       case ACL_DISABLED -> 401;
       case FORBIDDEN, UNKNOWN_TOKEN, UNVERIFIED_TOKEN, BLOCKED -> 403;
       case NOT_FOUND -> 404;
-      case CONFLICT -> 409;
+      case CONFLICT, LOCKED -> 409;
+      case MISDIRECTED -> 421;
       case GONE -> 410;
       case TOO_LARGE -> 413;
       case TOO_MANY_REQUESTS, TOO_MANY_CONNECTIONS -> 429;

@@ -31,6 +31,9 @@ public enum Parameter {
   BY("by", STRING, "Whether the names are those of the \"source\" or the \"destination\"."),
   CACHED("cached", FLAG, "Accepts a response from the agent's cache."),
   CAS("cas", INT, "Writes only if this is the current ModifyIndex; 0 if the entry must not exist."),
+  ALL_KEYS("all", BOOL, "Confirms that the empty prefix stands for all keys."),
+  BREAK_LOCKS(
+      "break-locks", BOOL, "Takes locks from their holders, instead of failing with status 409."),
   CAS_ROLLBACK(
       "cas",
       INT,

@@ -20,6 +20,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,12 @@ public final class HistoryApply {
       }
     } catch (HistoryUnavailableException e) {
       return new HistoryOutcome.Unavailable(e.reason());
+    }
+    if (txn.version() >= StateVersion.KEPT_LOCKS_AND_TTLS && !command.breaksLocks()) {
+      Optional<Key> locked = plan.endedLock(txn);
+      if (locked.isPresent()) {
+        return new KvOutcome.Locked(locked.get());
+      }
     }
     List<KvCommand> deletions = new ArrayList<>();
     List<ExtendedKvCommand.Write> writes = new ArrayList<>();

@@ -1,6 +1,7 @@
 package org.consulkv.state.history;
 
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.kv.Key;
 
 /// Changes the history, or the keys by means of it.
@@ -19,7 +20,19 @@ public sealed interface HistoryCommand extends Command {
   ///
   /// @param startsChecks whether agents run the own checks of the keys that are created again
   /// @param unchangedSince an index after which none of the keys may have changed; 0 for none
+  /// @param breaksLocks whether it may take a lock from its holder; before
+  ///   [StateVersion#KEPT_LOCKS_AND_TTLS], it always may
   record Rollback(
-      Key key, boolean recurse, HistoryPoint point, boolean startsChecks, long unchangedSince)
-      implements HistoryCommand {}
+      Key key,
+      boolean recurse,
+      HistoryPoint point,
+      boolean startsChecks,
+      long unchangedSince,
+      boolean breaksLocks)
+      implements HistoryCommand {
+    @Override
+    public int requiredVersion() {
+      return breaksLocks ? StateVersion.KEPT_LOCKS_AND_TTLS : StateVersion.FIRST;
+    }
+  }
 }

@@ -3,11 +3,13 @@ package org.consulkv.state.history;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.HeldLocks;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
@@ -34,6 +36,16 @@ public record RollbackPlan(long index, List<Step> steps) {
       @Nullable Binding binding) {
     public boolean isLocked() {
       return current != null && current.session().isPresent();
+    }
+
+    /// Whether it takes a lock or a semaphore from its holder.
+    public boolean endsLock(StateView view) {
+      if (current == null) {
+        return false;
+      }
+      return past == null
+          ? HeldLocks.endsByDeletion(view, current)
+          : HeldLocks.endsByWrite(view, current, ttl);
     }
   }
 
@@ -65,6 +77,11 @@ public record RollbackPlan(long index, List<Step> steps) {
       return !changedSince(view, scope, index).isEmpty();
     }
     return !HistoryQueries.get(view, scope, index).equals(KvApply.entry(view, scope));
+  }
+
+  /// Returns the first key whose lock it would take from its holder.
+  public Optional<Key> endedLock(StateView view) {
+    return steps.stream().filter(step -> step.endsLock(view)).map(Step::key).findFirst();
   }
 
   public int deleted() {

@@ -107,10 +107,17 @@ public final class KvApply {
   /// Writes a value without changing the holder of the lock. A new value resets LockIndex to 0.
   private static KvOutcome store(Transaction txn, Key key, Bytes value, long flags) {
     KvEntry old = entry(txn, key).orElse(null);
+    if (old != null) {
+      ExpiryApply.removeDeadline(txn, key);
+    }
+    return storeKeepingTtl(txn, old, key, value, flags);
+  }
+
+  static KvOutcome storeKeepingTtl(
+      Transaction txn, @Nullable KvEntry old, Key key, Bytes value, long flags) {
     if (old == null) {
       return write(txn, null, key, value, flags, 0, null);
     }
-    ExpiryApply.removeDeadline(txn, key);
     long lockIndex = old.hasContent(value, flags) ? old.lockIndex() : 0;
     return write(txn, old, key, value, flags, lockIndex, old.holder());
   }

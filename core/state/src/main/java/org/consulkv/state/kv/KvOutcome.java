@@ -14,6 +14,9 @@ public sealed interface KvOutcome extends Outcome {
   /// A sync was applied at this index, and changed so many keys.
   record Synced(long index, int written, int deleted) implements KvOutcome {}
 
+  /// Nothing changed, because a sync or a rollback would have ended the lock of this key.
+  record Locked(Key key) implements KvOutcome {}
+
   /// Nothing changed. The API answers `false`.
   record Refused(Reason reason) implements KvOutcome {}
 

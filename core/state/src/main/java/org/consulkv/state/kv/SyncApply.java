@@ -1,11 +1,13 @@
 package org.consulkv.state.kv;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.kv.SyncCommand.Edit;
@@ -71,6 +73,12 @@ public final class SyncApply {
     if (commit.compares() && mayHaveChanged(txn, commit.prefix(), commit.expectedIndex())) {
       return new KvOutcome.Refused(KvOutcome.Reason.STALE_INDEX);
     }
+    boolean keeps = txn.version() >= StateVersion.KEPT_LOCKS_AND_TTLS;
+    Optional<Key> locked =
+        keeps && !commit.breaksLocks() ? endedLock(txn, edits) : Optional.empty();
+    if (locked.isPresent()) {
+      return new KvOutcome.Locked(locked.get());
+    }
 
     int written = 0;
     int deleted = 0;
@@ -81,10 +89,30 @@ public final class SyncApply {
         KvApply.apply(txn, new KvCommand.Delete(edit.key()));
       } else {
         written += old != null && old.hasContent(edit.value(), edit.flags()) ? 0 : 1;
-        KvApply.apply(txn, new KvCommand.Set(edit.key(), edit.value(), edit.flags()));
+        if (keeps) {
+          KvApply.storeKeepingTtl(txn, old, edit.key(), edit.value(), edit.flags());
+        } else {
+          KvApply.apply(txn, new KvCommand.Set(edit.key(), edit.value(), edit.flags()));
+        }
       }
     }
     return new KvOutcome.Synced(txn.index(), written, deleted);
+  }
+
+  /// Returns the first key whose lock the edits would take from its holder.
+  public static Optional<Key> endedLock(StateView view, List<Edit> edits) {
+    return edits.stream().filter(edit -> endsLock(view, edit)).map(Edit::key).findFirst();
+  }
+
+  private static boolean endsLock(StateView view, Edit edit) {
+    KvEntry old = KvApply.entry(view, edit.key()).orElse(null);
+    if (old == null) {
+      return false;
+    }
+    return edit.deletes()
+        ? HeldLocks.endsByDeletion(view, old)
+        : !old.hasContent(edit.value(), edit.flags())
+            && HeldLocks.endsByWrite(view, old, Duration.ZERO);
   }
 
   /// Whether a key with the prefix was written or deleted after a list reported this index. True

@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 
 /// The steps of a sync, which changes many keys at one index. Edits that do not fit into the
 /// [Commit] are first stored in the [SyncTable], where no query sees them.
@@ -41,12 +42,15 @@ public sealed interface SyncCommand extends Command {
   }
 
   /// Applies the staged edits and its own, or none. The outcome is [KvOutcome.Synced],
-  /// [KvOutcome.Refused] if the prefix has changed, or a failure if a part is missing.
+  /// [KvOutcome.Refused] if the prefix has changed, [KvOutcome.Locked], or a failure if a part is
+  /// missing.
   ///
   /// @param parts the number of staged parts
   /// @param compares whether the prefix must be unchanged since `expectedIndex`
   /// @param expectedIndex the index of a list of the prefix; 0 expects that it has no keys
   /// @param message for the history; may be empty
+  /// @param breaksLocks whether it may [end locks][HeldLocks]; before
+  ///   [StateVersion#KEPT_LOCKS_AND_TTLS], it always may
   record Commit(
       long upload,
       long parts,
@@ -54,8 +58,14 @@ public sealed interface SyncCommand extends Command {
       Key prefix,
       boolean compares,
       long expectedIndex,
-      String message)
+      String message,
+      boolean breaksLocks)
       implements SyncCommand {
+    @Override
+    public int requiredVersion() {
+      return breaksLocks ? StateVersion.KEPT_LOCKS_AND_TTLS : StateVersion.FIRST;
+    }
+
     public Commit {
       edits = List.copyOf(edits);
     }

@@ -32,7 +32,6 @@ import org.consulkv.state.kv.SyncApply;
 import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.session.SessionCommand;
-import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +124,7 @@ public record KeyScope(Key prefix) {
     if (!(operation instanceof TxnOp.KvOp op)) {
       return false;
     }
-    boolean isTree = op.verb() == KvVerb.GET_TREE || op.verb() == KvVerb.DELETE_TREE;
-    return isTree ? overlaps(op.key()) : contains(op.key());
+    return op.verb().isOfTree() ? overlaps(op.key()) : contains(op.key());
   }
 
   private boolean contains(Key key) {

@@ -2,12 +2,14 @@ package org.consulkv.state.txn;
 
 import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.HeldLocks;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
@@ -43,7 +45,14 @@ final class KvOperations {
       case DELETE -> remove(txn, op, new KvCommand.Delete(op.key()));
       case DELETE_TREE -> remove(txn, op, new KvCommand.DeleteTree(op.key()));
       case DELETE_CAS -> remove(txn, op, new KvCommand.DeleteCas(op.key(), op.index()));
-      case GET, GET_OR_EMPTY, GET_TREE, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS, CHECK_LOCK ->
+      case GET,
+          GET_OR_EMPTY,
+          GET_TREE,
+          CHECK_INDEX,
+          CHECK_SESSION,
+          CHECK_NOT_EXISTS,
+          CHECK_LOCK,
+          CHECK_UNLOCKED ->
           throw new Invariant.Broken(op.verb() + " does not write");
     };
   }
@@ -68,6 +77,10 @@ final class KvOperations {
           entry
               .map(e -> checkLock(view, op, e))
               .orElseGet(() -> missing("failed to check lock, ", op));
+      case CHECK_UNLOCKED ->
+          HeldLocks.firstBelow(view, op.key())
+              .<Step>map(key -> new Step.Failed("key " + Quoting.go(key.text()) + " is locked"))
+              .orElse(Step.NOTHING);
       case CHECK_NOT_EXISTS ->
           entry.isEmpty() ? Step.NOTHING : new Step.Failed("key " + quoted(op) + " exists");
       case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_TREE, DELETE_CAS, RENEW, BIND ->

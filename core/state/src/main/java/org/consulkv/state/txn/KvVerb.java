@@ -19,7 +19,8 @@ public enum KvVerb {
   DELETE_CAS("delete-cas", true),
   RENEW("renew", true),
   CHECK_LOCK("check-lock", false),
-  BIND("bind", true);
+  BIND("bind", true),
+  CHECK_UNLOCKED("check-unlocked", false);
 
   private final String word;
   private final boolean writes;
@@ -43,7 +44,13 @@ public enum KvVerb {
     return this == CHECK_INDEX
         || this == CHECK_SESSION
         || this == CHECK_NOT_EXISTS
-        || this == CHECK_LOCK;
+        || this == CHECK_LOCK
+        || this == CHECK_UNLOCKED;
+  }
+
+  /// Whether the key of the operation is a prefix.
+  public boolean isOfTree() {
+    return this == GET_TREE || this == DELETE_TREE || this == CHECK_UNLOCKED;
   }
 
   public boolean takesTtl() {

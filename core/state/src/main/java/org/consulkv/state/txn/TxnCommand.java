@@ -51,6 +51,9 @@ public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, bo
     for (TxnOp operation : operations) {
       if (operation instanceof TxnOp.KvOp kv) {
         version = Math.max(version, Binding.requiredVersion(kv.binding()));
+        if (kv.verb() == KvVerb.CHECK_UNLOCKED) {
+          version = Math.max(version, StateVersion.KEPT_LOCKS_AND_TTLS);
+        }
       } else if (operation instanceof TxnOp.ServiceOp op) {
         version = Math.max(version, op.service().mesh().proxy().requiredVersion());
       }

@@ -74,7 +74,8 @@ public final class CommandGen {
                 gen.onceIn(2),
                 new HistoryPoint(gen.onceIn(2), gen.number()),
                 gen.onceIn(2),
-                gen.onceIn(2) ? 0 : gen.number()),
+                gen.onceIn(2) ? 0 : gen.number(),
+                false),
         () ->
             new ExtendedKvCommand.Bind(
                 kv.key(),

@@ -192,7 +192,8 @@ class HistoryApplyTest {
     for (long index : List.copyOf(run.states.descendingKeySet())) {
       Key prefix = run.kv.key();
       if (run.apply(
-              new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(index), false, 0))
+              new HistoryCommand.Rollback(
+                  prefix, true, HistoryPoint.ofIndex(index), false, 0, false))
           instanceof HistoryOutcome.Restored) {
         assertThat(contents(run.expected(prefix, run.store.index())))
             .isEqualTo(contents(run.expected(prefix, index)));
@@ -240,10 +241,12 @@ class HistoryApplyTest {
     Key prefix = Key.of(gen.oneOf("", "a", "a/"));
     long target = gen.oneOf(List.copyOf(run.states.keySet()));
     long last = run.store.index();
-    run.apply(new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(target), false, 0));
+    run.apply(
+        new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(target), false, 0, false));
     assertThat(contents(run.expected(prefix, last + 1)))
         .isEqualTo(contents(run.expected(prefix, target)));
-    run.apply(new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(last), false, 0));
+    run.apply(
+        new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(last), false, 0, false));
     assertThat(contents(run.expected(ALL, last + 2))).isEqualTo(contents(run.expected(ALL, last)));
   }
 
@@ -261,7 +264,7 @@ class HistoryApplyTest {
     store.put("a", "1");
     store.put("b", "1");
     store.put("b", "2");
-    assertThat(store.apply(new HistoryCommand.Rollback(ALL, true, start, false, 0)))
+    assertThat(store.apply(new HistoryCommand.Rollback(ALL, true, start, false, 0, false)))
         .isInstanceOf(HistoryOutcome.Unavailable.class);
     assertThat(store.values()).isEqualTo(Map.of("a", "1", "b", "2"));
   }
@@ -276,7 +279,7 @@ class HistoryApplyTest {
     store.put("a", "new");
     store.put("ab", "stays");
 
-    assertThat(store.apply(new HistoryCommand.Rollback(Key.of("a"), false, point, false, 0)))
+    assertThat(store.apply(new HistoryCommand.Rollback(Key.of("a"), false, point, false, 0, false)))
         .isEqualTo(new HistoryOutcome.Restored(1, 0));
 
     assertThat(store.values()).isEqualTo(Map.of("a", "old", "ab", "stays"));
@@ -290,11 +293,13 @@ class HistoryApplyTest {
 
     assertThat(
             store.apply(
-                new HistoryCommand.Rollback(ALL, true, HistoryPoint.ofIndex(1_000), false, 0)))
+                new HistoryCommand.Rollback(
+                    ALL, true, HistoryPoint.ofIndex(1_000), false, 0, false)))
         .isEqualTo(new HistoryOutcome.Unavailable(HistoryUnavailableException.Reason.FUTURE_INDEX));
     store.apply(new HistoryCommand.Configure(HistoryRetention.OFF, 0));
     assertThat(
-            store.apply(new HistoryCommand.Rollback(ALL, true, HistoryPoint.ofIndex(2), false, 0)))
+            store.apply(
+                new HistoryCommand.Rollback(ALL, true, HistoryPoint.ofIndex(2), false, 0, false)))
         .isEqualTo(new HistoryOutcome.Unavailable(HistoryUnavailableException.Reason.DISABLED));
   }
 

@@ -90,11 +90,13 @@ class HistoryUsageTest {
       assertThatThrownBy(() -> valuesAt(prefix, index))
           .isInstanceOf(HistoryUnavailableException.class);
       var rollback =
-          new HistoryCommand.Rollback(Key.of(prefix), true, HistoryPoint.ofIndex(index), false, 0);
+          new HistoryCommand.Rollback(
+              Key.of(prefix), true, HistoryPoint.ofIndex(index), false, 0, false);
       assertThat(store.apply(rollback)).isInstanceOf(HistoryOutcome.Unavailable.class);
     }
     var rollback =
-        new HistoryCommand.Rollback(Key.of("app/db/"), true, HistoryPoint.ofIndex(index), false, 0);
+        new HistoryCommand.Rollback(
+            Key.of("app/db/"), true, HistoryPoint.ofIndex(index), false, 0, false);
     assertThat(store.apply(rollback)).isEqualTo(new HistoryOutcome.Restored(2, 0));
   }
 

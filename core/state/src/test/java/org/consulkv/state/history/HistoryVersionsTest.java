@@ -69,7 +69,7 @@ class HistoryVersionsTest {
     var point = new HistoryPoint(false, store.snapshot().index());
     apply(store, new KvCommand.Delete(KEY));
 
-    apply(store, new HistoryCommand.Rollback(KEY, false, point, false, 0));
+    apply(store, new HistoryCommand.Rollback(KEY, false, point, false, 0, false));
 
     assertThat(
             store

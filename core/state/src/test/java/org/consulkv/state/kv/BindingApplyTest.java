@@ -209,7 +209,7 @@ class BindingApplyTest {
       boolean startsChecks = gen.onceIn(2);
       store.apply(
           new HistoryCommand.Rollback(
-              Key.of(""), true, HistoryPoint.ofIndex(index), startsChecks, 0));
+              Key.of(""), true, HistoryPoint.ofIndex(index), startsChecks, 0, false));
       keys.keySet().retainAll(then.keySet());
       then.forEach((key, ended) -> {
         if (!keys.containsKey(key)) {
@@ -320,7 +320,7 @@ class BindingApplyTest {
     applyAt(store, 5, new ExtendedKvCommand.Expire(10));
     assertThat(bound(store, KEY)).isEmpty();
 
-    applyAt(store, 6, new HistoryCommand.Rollback(KEY, false, written, true, 0));
+    applyAt(store, 6, new HistoryCommand.Rollback(KEY, false, written, true, 0, false));
     assertThat(bound(store, KEY).map(BoundKey::binding)).contains(OWN);
   }
 
@@ -343,7 +343,7 @@ class BindingApplyTest {
                 new TxnOp.KvOp(KvVerb.SET, KEY, Bytes.utf8("other"), 0, 0, ""))));
     store.delete("a");
 
-    store.apply(new HistoryCommand.Rollback(KEY, false, written, true, 0));
+    store.apply(new HistoryCommand.Rollback(KEY, false, written, true, 0, false));
 
     assertThat(bound(store, KEY).map(BoundKey::binding)).contains(OWN);
   }

@@ -130,7 +130,7 @@ class BackgroundApplyTest {
     configure(1 << 20);
     long index = plain.index();
     Stream.of(created).forEach(key -> apply(set(key)));
-    apply(new HistoryCommand.Rollback(TREE, true, HistoryPoint.ofIndex(index), true, 0));
+    apply(new HistoryCommand.Rollback(TREE, true, HistoryPoint.ofIndex(index), true, 0, false));
     assertThat(background).hasSize(1);
   }
 
@@ -193,10 +193,10 @@ class BackgroundApplyTest {
                 : SyncCommand.Edit.set(key, gen.bytes(2), 0);
           };
       apply(new SyncCommand.Stage(1, 0, List.of(edit.get(), edit.get())));
-      apply(new SyncCommand.Commit(1, 1, List.of(edit.get()), prefix, false, 0, "why"));
+      apply(new SyncCommand.Commit(1, 1, List.of(edit.get()), prefix, false, 0, "why", false));
     } else {
       var point = HistoryPoint.ofIndex(Math.max(3, plain.index() - gen.below(60)));
-      apply(new HistoryCommand.Rollback(prefix, true, point, gen.onceIn(2), 0));
+      apply(new HistoryCommand.Rollback(prefix, true, point, gen.onceIn(2), 0, false));
     }
   }
 
@@ -289,7 +289,7 @@ class BackgroundApplyTest {
         var point = HistoryPoint.ofIndex(Math.max(3, plain.index() - 100));
         Command command =
             gen.onceIn(100)
-                ? new HistoryCommand.Rollback(TREE, true, point, true, 0)
+                ? new HistoryCommand.Rollback(TREE, true, point, true, 0, false)
                 : kv.command(plain.index());
         Outcome expected = plain.apply(command);
         Outcome actual = tested.apply(command);
@@ -321,7 +321,7 @@ class BackgroundApplyTest {
     for (String key : List.of("a/1", "a/2", "a/3")) {
       apply(new KvCommand.Lock(Key.of(key), Bytes.EMPTY, 0, TestStore.ALICE));
     }
-    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0));
+    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0, false));
     apply(new SessionCommand.Destroy(TestStore.id(TestStore.ALICE)));
     assertThat(background).hasSize(1);
     long provisional = indexOfAMissingKey();
@@ -345,7 +345,7 @@ class BackgroundApplyTest {
     configure(1 << 20);
     var point = HistoryPoint.ofIndex(plain.index());
     apply(new KvCommand.DeleteTree(TREE));
-    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0));
+    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0, false));
 
     // With only one key left, this builds the index of locks again. With the restored ones, not.
     apply(new KvCommand.DeleteTree(Key.of("t/")));
@@ -368,7 +368,7 @@ class BackgroundApplyTest {
     var point = HistoryPoint.ofIndex(plain.index());
     List.of("a/1", "a/2", "a/3").forEach(name -> apply(set(name)));
     apply(new ExtendedKvCommand.Bind(key, new Binding(List.of(), check, Duration.ZERO)));
-    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0));
+    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0, false));
     apply(report());
     assertThat(tested.store.snapshot().rows(BindingTables.OUTPUTS).count()).isEqualTo(1);
     finish();

@@ -206,6 +206,8 @@ public final class KvRoutes {
                     Parameter.AT_ROLLBACK,
                     Parameter.RECURSE,
                     Parameter.CAS_ROLLBACK,
+                    Parameter.ALL_KEYS,
+                    Parameter.BREAK_LOCKS,
                     Parameter.MESSAGE),
             routes
                 .at("/v1/kv-purge/{key}")
@@ -449,6 +451,9 @@ public final class KvRoutes {
   private void rollback(ApiRequest request) {
     QueryString query = request.query();
     Key key = rollbackScope(request);
+    if (key.encoded().isEmpty() && !query.isOn(Parameter.ALL_KEYS)) {
+      throw ApiRequest.badRequest("Missing prefix. To roll back all keys, add the parameter all");
+    }
     if (query.has(Parameter.CAS) && !query.first(Parameter.CAS).matches("[1-9][0-9]{0,17}")) {
       throw ApiRequest.badRequest("cas must be the Index of a preview of the rollback");
     }
@@ -459,7 +464,8 @@ public final class KvRoutes {
             query.has(Parameter.RECURSE),
             KvParameters.point(query, clock),
             cas,
-            query.first(Parameter.MESSAGE)),
+            query.first(Parameter.MESSAGE),
+            query.isOn(Parameter.BREAK_LOCKS)),
         restored ->
             request.json(json -> {
               json.writeStartObject();

@@ -25,7 +25,7 @@ record KvSyncRoutes(long maxValueBytes) {
         .at("/v1/kv-sync/{key}")
         .on("PUT", Guard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
         .describe("syncKeys", "Write and delete keys below a prefix atomically", ApiType.KV_SYNCED)
-        .takes(Parameter.CAS_SYNC, Parameter.MESSAGE)
+        .takes(Parameter.CAS_SYNC, Parameter.MESSAGE, Parameter.BREAK_LOCKS)
         .documentsBody(ApiType.KV_SYNC)
         .with(Route.Trait.STREAMS_BODY, Route.Trait.REFUSES_NAMESPACES);
   }
@@ -52,7 +52,8 @@ record KvSyncRoutes(long maxValueBytes) {
             cas,
             query.first(Parameter.MESSAGE),
             request.exchange().bodyStream(),
-            maxValueBytes),
+            maxValueBytes,
+            query.isOn(Parameter.BREAK_LOCKS)),
         SYNCED);
   }
 }

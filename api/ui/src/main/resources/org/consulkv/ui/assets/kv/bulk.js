@@ -4,6 +4,7 @@ import { encodePath } from "../core/router.js";
 import { bindingOf, healthRequest } from "./bindings.js";
 import { isDuration } from "./expiry.js";
 import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
+import { LockedError, requireNoLockBelow, requireNoSemaphore, requireUnlocked } from "./locks.js";
 
 /** @import { Binding, CheckAdoption, Health } from "./bindings.js" */
 /** @typedef {{ TTL?: string, Health?: Health }} Details */
@@ -62,11 +63,13 @@ export async function transact(operations) {
     if (!(error instanceof ApiError && error.status === 409)) throw error;
     const { OpIndex, What } = JSON.parse(error.message).Errors[0];
     const { Verb, Key, Index, Binding } = operations[OpIndex];
+    if (Verb === "check-unlocked" && !error.isDenied && What.endsWith("is locked"))
+      throw new LockedError(`A key in ${Key}`);
     const reason = Verb === "delete-cas" ? "was changed meanwhile" : "exists already";
     const isConditional = ["cas", "delete-cas", "check-not-exists"].includes(Verb);
     const isStale = isConditional && !error.isDenied && (await differsFrom(Key, Index ?? 0));
     const message = isStale ? `The key ${Key} ${reason}.` : What;
-    const needs = rule(Verb === "delete-tree" ? "key_prefix" : "key", Key, "write");
+    const needs = rule(["delete-tree", "check-unlocked"].includes(Verb) ? "key_prefix" : "key", Key, "write");
     const forChecks = "\n# and node:read and service:read for the checks that it names, node:write for its own";
     throw new ApiError(error.status, message, Binding ? needs + forChecks : needs, error.kind);
   }
@@ -132,10 +135,26 @@ async function requireAbsent(keys, progress) {
   }
 }
 
-/** @param {Entry[]} entries */
-function requireUnlocked(entries) {
-  const locked = entries.find((entry) => entry.Locked);
-  if (locked) throw new Error(`The key ${locked.Key} is locked by a session. Renaming it would break the lock.`);
+/**
+ * Deletes a folder, or a key that is unchanged since it was read.
+ * @param {string | Entry} target
+ * @param {boolean} breaksLocks
+ */
+export async function remove(target, breaksLocks) {
+  if (typeof target !== "string") {
+    if (!breaksLocks) await requireUnlocked(target);
+    return transact([{ Verb: "delete-cas", Key: target.Key, Index: target.ModifyIndex }]);
+  }
+  const deletion = { Verb: "delete-tree", Key: target };
+  if (breaksLocks) return transact([deletion]);
+  await requireNoLockBelow(target);
+  try {
+    await transact([{ Verb: "check-unlocked", Key: target }, deletion]);
+  } catch (error) {
+    // Until an upgrade is finalized, only the check above protects the locks.
+    if (!(error instanceof ApiError && error.kind === "upgrade-pending")) throw error;
+    await transact([deletion]);
+  }
 }
 
 /**
@@ -158,9 +177,9 @@ async function withBinding([first, ...rest], source, binding, adoption) {
  * @param {Transfer} how
  */
 async function transferSteps(entries, { from, to, move, adoption }) {
-  if (move) requireUnlocked(entries);
   const steps = [];
   for (const entry of entries) {
+    if (move) await requireUnlocked(entry);
     const { Key, Value, Flags, TTL, ModifyIndex } = entry;
     const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, TTL, Index: 0 };
     const step = move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
@@ -234,6 +253,7 @@ export async function importFile(text, { prefix, replace, adoption }, checking, 
       throw new Error(`${where}: "binding" must be an object.`);
     const Key = prefix + key;
     if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${key}.`);
+    if (replace) await requireNoSemaphore(Key);
     keys.add(Key);
     steps.push(await withBinding([{ ...verb, Key, Value, Flags, TTL }], key, binding, adoption));
   }

@@ -1,13 +1,14 @@
 // The dialogs of keys and folders.
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { download, openDialog } from "../components/dialog.js";
 import { urlOf } from "../core/api.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
 import { CheckAdoption } from "./bindings.js";
-import { checkTransfer, currentDetails, entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
+import { checkTransfer, currentDetails, entriesBelow, exportFolder, importFile, remove, transfer } from "./bulk.js";
 import { keepsHistory } from "./history.js";
 import { asFolder, baseName, keyLink, parentOf } from "./keys.js";
+import { LockedError, breakLocksField } from "./locks.js";
 
 /** @import { Entry } from "./bulk.js" */
 
@@ -93,6 +94,7 @@ export function openTransfer(source, action) {
 export function openDelete(target) {
   const isFolder = typeof target === "string";
   const Key = isFolder ? target : target.Key;
+  let isLocked = !isFolder && target.Locked;
   /** @param {import("../core/view.js").View} dialog */
   const content = (dialog) => {
     const query = { path: `kv/${encodePath(Key)}`, params: { recurse: "", count: "" }, pollMillis: 5000 };
@@ -101,7 +103,8 @@ export function openDelete(target) {
     const history = keepsHistory(dialog, Key);
     const undo = `You can roll it back in the tab ${isFolder ? "Changes" : "History"}, within the limits of the history.`;
     return html`<p>This deletes ${isFolder ? folder : "the key"} in ${route.datacenter}.</p>
-      <p>${history ? undo : history === false ? "It cannot be undone, because the history is off." : ""}</p>`;
+      <p>${history ? undo : history === false ? "It cannot be undone, because the history is off." : ""}</p>
+      ${isLocked ? breakLocksField() : nothing}`;
   };
   openDialog({
     title: `Delete ${Key}`,
@@ -109,10 +112,13 @@ export function openDelete(target) {
     destructive: true,
     confirmation: isFolder ? Key : undefined,
     content,
-    async submit() {
-      await transact([
-        isFolder ? { Verb: "delete-tree", Key } : { Verb: "delete-cas", Key, Index: target.ModifyIndex },
-      ]);
+    async submit(form) {
+      try {
+        await remove(target, form.has("break-locks"));
+      } catch (error) {
+        isLocked ||= error instanceof LockedError;
+        throw error;
+      }
       leaveTo(link("kv", parentOf(Key)));
       return `Deleted ${Key}`;
     },

@@ -10,6 +10,7 @@ import { notify } from "../core/state.js";
 import { contentDiff } from "./diff.js";
 import { Disclosures, changeTag } from "./history.js";
 import { displayName, parseWithFlags } from "./keys.js";
+import { breakLocksField } from "./locks.js";
 
 /**
  * @typedef {object} Step
@@ -25,7 +26,8 @@ import { displayName, parseWithFlags } from "./keys.js";
  * @property {boolean} [RestoresChecks]
  * @property {boolean} [ValuesOmitted]
  */
-/** @typedef {{ At: number, Index: number, Written: number, Deleted: number, Locked: number, Changes: Step[] }} Preview */
+/** @typedef {{ At: number, Index: number, Written: number, Deleted: number }} Counts */
+/** @typedef {Counts & { EndedLock?: string, Changes: Step[] }} Preview */
 
 const VERBS = { created: "restore", updated: "change", deleted: "delete" };
 
@@ -79,15 +81,16 @@ export function openRollback(scope, target) {
         ${shown.preview ? steps(shown.preview, isFolder ? name : "", disclosures) : nothing} ${problem(shown.error)}
         ${shown.preview || shown.error ? nothing : html`<p class="loading" role="status">Loading…</p>`}
       </div>`,
-    async submit() {
+    async submit(form) {
       const { preview } = shown;
       if (!preview?.Changes.length) throw new Error("There is nothing to roll back.");
       try {
-        const params = { at: preview.At, cas: preview.Index, recurse };
+        const asked = { all: name ? undefined : "", "break-locks": form.has("break-locks") ? "" : undefined };
+        const params = { at: preview.At, cas: preview.Index, recurse, ...asked };
         const { Written, Deleted } = await write({ path, params, needs: needs("write") });
         return `Rolled back ${count(Written + Deleted, "key")}`;
       } catch (error) {
-        if (!(error instanceof ApiError && error.status === 409)) throw error;
+        if (!(error instanceof ApiError && error.status === 409) || error.kind === "locked") throw error;
         await load();
         throw new Error("Nothing was rolled back, because a key was changed meanwhile. Check the new preview.");
       }
@@ -114,7 +117,7 @@ function timeField(time, onChange) {
  * @param {string} folder
  * @param {Disclosures} disclosures
  */
-function steps({ At, Index, Written, Deleted, Locked, Changes }, folder, disclosures) {
+function steps({ At, Index, Written, Deleted, EndedLock, Changes }, folder, disclosures) {
   if (Changes.length === 0)
     return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
   /** @param {Step} step */
@@ -132,7 +135,7 @@ function steps({ At, Index, Written, Deleted, Locked, Changes }, folder, disclos
     <ul>
       ${repeat(Changes, idOf, item)} ${more > 0 ? html`<li class="muted">and ${count(more, "more key")}</li>` : nothing}
     </ul>
-    ${Locked > 0 ? lockWarning(Locked) : nothing}
+    ${EndedLock ? lockWarning(EndedLock) : nothing}
     <p>
       <strong>This ${effects.filter(Boolean).join(" and ")}.</strong>
       <span class="muted">It is one atomic change.</span>
@@ -140,12 +143,10 @@ function steps({ At, Index, Written, Deleted, Locked, Changes }, folder, disclos
   `;
 }
 
-/** @param {number} keys */
-const lockWarning = (keys) =>
-  html`<p class="notice warning">
-    ${count(keys, "key")} ${keys === 1 ? "is" : "are"} locked. A rollback ignores locks, and deleting a key ends its
-    lock.
-  </p>`;
+/** @param {string} key */
+const lockWarning = (key) =>
+  html`<p class="notice warning">A session would lose its lock on ${displayName(key)}.</p>
+    ${breakLocksField()}`;
 
 /** @param {Step} step */
 function sideEffects({ Change, OldTTL, TTL, Locked, RestoresChecks }) {

@@ -93,6 +93,7 @@ enum MemoryDemand {
           CHECK_SESSION,
           CHECK_NOT_EXISTS,
           CHECK_LOCK,
+          CHECK_UNLOCKED,
           BIND,
           DELETE,
           DELETE_TREE,

@@ -58,6 +58,10 @@ public enum ErrorKind {
   TLS_REQUIRED,
   /// The client's address has too many connections or streams.
   TOO_MANY_CONNECTIONS,
+  /// The request would take a lock from its holder, and does not ask for that.
+  LOCKED,
+  /// The request is for one agent, and may have reached another.
+  MISDIRECTED,
   /// The request has succeeded, and its status reports bad health.
   UNHEALTHY;
 

@@ -2,8 +2,10 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -13,8 +15,11 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.StateView;
+import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.kv.SyncApply;
 import org.consulkv.state.kv.SyncCommand.Edit;
 
 /// Writes and deletes keys under a prefix at one index. Nothing is proposed before the whole body
@@ -24,8 +29,14 @@ import org.consulkv.state.kv.SyncCommand.Edit;
 /// @param message for the history; may be empty
 /// @param body as [SyncBody] reads it; is closed at the end
 /// @param maxValueBytes `limits.kv_max_value_size`
+/// @param breaksLocks whether it may take a lock from its holder
 public record KvSync(
-    Key prefix, OptionalLong expectedIndex, String message, InputStream body, long maxValueBytes)
+    Key prefix,
+    OptionalLong expectedIndex,
+    String message,
+    InputStream body,
+    long maxValueBytes,
+    boolean breaksLocks)
     implements Action<KvOutcome.Synced> {
   /// Needed before the body is read. Each key in it then needs its own permission.
   public static final Permission ANY_KEY = Permission.any(Resource.KEY, Access.WRITE);
@@ -61,9 +72,31 @@ public record KvSync(
       // The client decides how long the upload takes, and its token may be gone by now.
       Caller caller = context.caller().current();
       edits.forEach(edit -> caller.require(Permission.of(Access.WRITE, edit.key())));
+      if (!LockProtection.isInApply(context.snapshot())) {
+        requireNoLoss(context.snapshot(), edits);
+      }
       return context.capability(SyncProposer.class).commit(context, this, edits);
     } finally {
       memory.end();
+    }
+  }
+
+  /// Apply of an earlier state version would end locks and remove TTLs. The [#expectedIndex] covers
+  /// a lock that is acquired after this check.
+  private void requireNoLoss(StateView state, List<Edit> edits) {
+    Optional<Key> locked = breaksLocks ? Optional.empty() : SyncApply.endedLock(state, edits);
+    if (locked.isPresent()) {
+      throw LockProtection.refusal(locked.get());
+    }
+    for (Edit edit : edits) {
+      if (!edit.deletes() && !ExpiryTables.ttl(state, edit.key()).isZero()) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            ErrorKind.UPGRADE_PENDING,
+            "nothing was changed: a sync can keep the TTL of "
+                + Quoting.go(edit.key().text())
+                + " only after \"consul operator upgrade finalize\"");
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
@@ -19,9 +20,12 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryUnavailableException;
+import org.consulkv.state.history.RollbackPlan;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
@@ -252,20 +256,52 @@ public final class KvWrites {
   /// Gives a key, or all keys with this prefix, the state of a point of the history.
   ///
   /// @param unchangedSince the index of a [RollbackPreview] that must still be true; 0 for none
+  /// @param breaksLocks whether it may take a lock from its holder
   public record Rollback(
-      Key key, boolean recurse, HistoryPoint point, long unchangedSince, String message)
+      Key key,
+      boolean recurse,
+      HistoryPoint point,
+      long unchangedSince,
+      String message,
+      boolean breaksLocks)
       implements OfKey<HistoryOutcome.Restored> {
     @Override
     public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
+      boolean isInApply = LockProtection.isInApply(context.snapshot());
+      if (isInApply || breaksLocks) {
+        return propose(context, unchangedSince, isInApply && breaksLocks);
+      }
+      return CompletableFuture.supplyAsync(() -> requireNoEndedLock(context), context.mayBlock())
+          .thenCompose(checked -> propose(context, checked, false));
+    }
+
+    /// Returns an index after which no key may change, so that the check stays true.
+    private long requireNoEndedLock(Context context) {
+      Snapshot state = context.snapshot();
+      Optional<Key> locked;
+      try {
+        locked = RollbackPlan.of(state, key, recurse, point).endedLock(state);
+      } catch (HistoryUnavailableException e) {
+        throw HistoryErrors.of(e.reason(), state);
+      }
+      if (locked.isPresent()) {
+        throw LockProtection.refusal(locked.get());
+      }
+      return unchangedSince != 0 ? unchangedSince : state.index();
+    }
+
+    private CompletableFuture<HistoryOutcome.Restored> propose(
+        Context context, long since, boolean breaks) {
       // Which checks come back is known only when the command is applied.
       boolean startsChecks = context.caller().authorizer().allows(Resource.NODE, Access.WRITE);
       return context
           .propose(
-              new HistoryCommand.Rollback(key, recurse, point, startsChecks, unchangedSince),
+              new HistoryCommand.Rollback(key, recurse, point, startsChecks, since, breaks),
               ChangeMessage.storable(message, context.snapshot()))
           .thenApply(outcome ->
               switch (outcome) {
                 case HistoryOutcome.Restored restored -> restored;
+                case KvOutcome.Locked(var locked) -> throw LockProtection.refusal(locked);
                 case HistoryOutcome.Conflict _ ->
                     throw new ApiException(
                         ErrorKind.CONFLICT,

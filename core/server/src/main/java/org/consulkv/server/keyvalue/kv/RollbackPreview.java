@@ -65,8 +65,15 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
   /// @param at the index whose state is restored
   /// @param index that of the compared state
   /// @param locked the number of changed keys that a session has locked
+  /// @param endedLock the first key whose lock it would take from its holder; empty for none
   public record Result(
-      long at, long index, int written, int deleted, int locked, List<Change> changes) {
+      long at,
+      long index,
+      int written,
+      int deleted,
+      int locked,
+      String endedLock,
+      List<Change> changes) {
     public static final JsonMapping<Result> JSON =
         JsonMapping.of(Result.class)
             .field("At")
@@ -74,6 +81,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
             .field("Written")
             .field("Deleted")
             .field("Locked")
+            .field("EndedLock", OMIT_EMPTY)
             .field("Changes", Change.JSON.list());
   }
 
@@ -105,6 +113,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
             plan.written(),
             plan.deleted(),
             plan.locked(),
+            plan.endedLock(state).map(Key::text).orElse(""),
             first(state, plan)));
   }
 

@@ -94,9 +94,13 @@ public final class SyncProposer {
             sync.prefix(),
             sync.expectedIndex().isPresent(),
             sync.expectedIndex().orElse(0),
-            sync.message());
-    if (await(context, commit) instanceof KvOutcome.Synced synced) {
+            sync.message(),
+            sync.breaksLocks() && LockProtection.isInApply(context.snapshot()));
+    Outcome outcome = await(context, commit);
+    if (outcome instanceof KvOutcome.Synced synced) {
       return synced;
+    } else if (outcome instanceof KvOutcome.Locked(var key)) {
+      throw LockProtection.refusal(key);
     }
     throw new ApiException(
         ErrorKind.CONFLICT,

@@ -93,7 +93,7 @@ public final class TxnBody {
     if (!all.stream().allMatch(op -> op instanceof TxnOp.KvOp kv && kv.verb().isCheck())) {
       throw badRequest(
           "Invalid If: a condition must have a key and the verb check-index, check-session,"
-              + " check-not-exists or check-lock");
+              + " check-not-exists, check-lock or check-unlocked");
     }
     int thenStart = all.size();
     all.addAll(branch(fields, "Then"));

@@ -124,7 +124,7 @@ final class TxnPermissions {
     return switch (kv.verb()) {
       case GET, GET_OR_EMPTY, GET_TREE -> Permission.NONE;
       case CHECK_INDEX, CHECK_SESSION, CHECK_LOCK -> Permission.of(Access.READ, kv.key());
-      case DELETE_TREE -> Permission.under(Access.WRITE, kv.key());
+      case DELETE_TREE, CHECK_UNLOCKED -> Permission.under(Access.WRITE, kv.key());
       // Consul treats check-not-exists as a write.
       case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW, BIND, CHECK_NOT_EXISTS ->
           Permission.of(Access.WRITE, kv.key());

@@ -34,8 +34,7 @@ final class TxnValidator {
 
   /// Only operations on a prefix may have an empty key.
   private static void requireKey(KvVerb verb, Key key) {
-    boolean tree = verb == KvVerb.GET_TREE || verb == KvVerb.DELETE_TREE;
-    if (key.encoded().isEmpty() && !tree) {
+    if (key.encoded().isEmpty() && !verb.isOfTree()) {
       throw ApiException.refused("Must provide key");
     }
   }

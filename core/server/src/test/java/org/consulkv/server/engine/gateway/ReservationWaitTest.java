@@ -81,7 +81,7 @@ class ReservationWaitTest {
   }
 
   private CompletableFuture<HistoryOutcome.Restored> rollBack() {
-    return node.run(new KvWrites.Rollback(TREE, true, point, 0, ""));
+    return node.run(new KvWrites.Rollback(TREE, true, point, 0, "", false));
   }
 
   private void finish() {

@@ -140,7 +140,7 @@ class CommandQueueTest {
   }
 
   private void proposeLargeSync(CallerId caller) {
-    var sync = new SyncCommand.Commit(1, 1, List.of(), Key.of(caller.name()), false, 0, "");
+    var sync = new SyncCommand.Commit(1, 1, List.of(), Key.of(caller.name()), false, 0, "", false);
     var _ = queue.propose(caller, CommandCost.COSTLY, sync, Bytes.utf8(caller.name()));
   }
 

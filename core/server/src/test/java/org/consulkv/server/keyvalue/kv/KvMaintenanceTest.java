@@ -213,7 +213,7 @@ class KvMaintenanceTest {
 
     node.server
         .gateway()
-        .execute(Envelope.ofSystem(), new KvWrites.Rollback(Key.of(""), true, point, 0, ""))
+        .execute(Envelope.ofSystem(), new KvWrites.Rollback(Key.of(""), true, point, 0, "", false))
         .join();
 
     node.time.advance(ttl.minusNanos(1));

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class TxnValidatorTest {
-  private static final Set<KvVerb> OF_TREES = Set.of(KvVerb.GET_TREE, KvVerb.DELETE_TREE);
+  private static final Set<KvVerb> OF_TREES =
+      Set.of(KvVerb.GET_TREE, KvVerb.DELETE_TREE, KvVerb.CHECK_UNLOCKED);
 
   @ParameterizedTest
   @EnumSource
