@@ -62,6 +62,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.BodyDecoder;
+import org.consulkv.http.route.IntendedAgent;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.security.acl.AclRoutes;
@@ -261,7 +262,15 @@ public final class HttpServer implements AutoCloseable {
                 bodies,
                 agent.clock(),
                 agent.resources().blocking(),
-                agent.server().isPresent()),
+                agent.server().isPresent(),
+                new IntendedAgent(
+                    config.nodeName(),
+                    List.of(
+                        agentConfig.addresses().advertise(),
+                        agentConfig.addresses().advertiseWan()),
+                    agent.server().isPresent(),
+                    agentConfig.agentless().enabled(),
+                    () -> agent.members(false).size() <= 1)),
             routes(agent, config, reading, mayBlock, dispatcher),
             audit,
             new AccessLog(agent.cluster().requestLog())));

@@ -167,6 +167,12 @@ final class RouteHandler implements RequestHandler {
       throw new ApiException(ErrorKind.FORBIDDEN, ErrorKind.BLOCKED, "Access is restricted");
     }
     refuseNamespaces();
+    if (request.route().concernsOneAgent()) {
+      request.api().intendedAgent().requireName(request);
+      if (!request.route().has(Route.Trait.MAY_BE_AGENTLESS)) {
+        request.api().intendedAgent().requireAddress(request);
+      }
+    }
     if (!request.query().isEmpty()) {
       Parameters.RULE.check(request);
     }

@@ -93,7 +93,10 @@ class KvPurgeTest {
     assertThat(send("GET", "kv-history/app/pw", "").text()).doesNotContain(ENCODED);
     for (String target : List.of("app/pw?", "app/?recurse&", "?recurse&")) {
       assertThat(send("GET", "kv/" + target + at, "").status()).isEqualTo(410);
-      assertThat(send("PUT", "kv-rollback/" + target + at + "&all", "").status()).isEqualTo(410);
+      assertThat(
+              send("PUT", "kv-rollback/" + target + at + (target.startsWith("?") ? "&all" : ""), "")
+                  .status())
+          .isEqualTo(410);
     }
     assertThat(send("GET", "kv/app/pw2?raw&" + at, "").text()).isEqualTo("kept");
     assertThat(api.send(neighbour, "GET", "/v1/kv/app/?keys&" + at, "").text())

@@ -22,7 +22,7 @@ import java.util.UUID;
 /// @param name the name of the service
 /// @param id unique among the services of an agent; if agentless, in the datacenter
 /// @param host its address; empty in a registration to use that of the agent's node or, if
-///   agentless, the address from which the agent is called
+///   agentless, the address from which this machine calls the agent or its load balancer
 /// @param port its port, or the default one of `ports`
 /// @param tags labels by which callers can select instances
 /// @param meta metadata for callers

@@ -355,8 +355,12 @@ final class ServiceRegistration implements Registration {
     String token = agents.credentials().token();
     String notes = notes();
     byte[] definition = Json.write(definition(status, notes));
-    Transport named =
-        takesOver ? agent.withHeaders(Map.of(REGISTRANT, registrant + "; takeover")) : agent;
+    Map<String, String> headers = new HashMap<>();
+    headers.put(REGISTRANT, registrant + (takesOver ? "; takeover" : ""));
+    if (instance.host().isEmpty()) {
+      headers.putAll(ConnectionEnds.header(agent.address()));
+    }
+    Transport named = agent.withHeaders(headers);
     if (requiresAgentless) {
       defineAgentless(named, definition);
     } else {

@@ -2,16 +2,16 @@ package org.consulkv.cli.acl;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul acl set-agent-token`.
-public final class SetAgentToken extends ClientCommand {
+public final class SetAgentToken extends OneAgentCommand {
   public SetAgentToken() {
     super(RequestScope.DATACENTER, "Failed to set ACL token");
   }

@@ -2,16 +2,16 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul info`.
-public final class AgentInfo extends ClientCommand {
+public final class AgentInfo extends OneAgentCommand {
   private final OutputFormat format = outputFormat();
 
   public AgentInfo() {
@@ -28,6 +28,11 @@ public final class AgentInfo extends ClientCommand {
         "name = value" on each line.
         """,
         "consul info");
+  }
+
+  @Override
+  protected boolean acceptsAnyAgent() {
+    return true;
   }
 
   @Override

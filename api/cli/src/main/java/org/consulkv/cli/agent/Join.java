@@ -6,15 +6,15 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 
 /// `consul join`.
-public final class Join extends ClientCommand {
+public final class Join extends OneAgentCommand {
   private final Flag wan =
       flags.toggle("wan", "Joins the WAN pool, which links the servers of several datacenters");
 

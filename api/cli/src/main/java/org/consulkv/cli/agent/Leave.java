@@ -2,14 +2,14 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 
 /// `consul leave`.
-public final class Leave extends ClientCommand {
+public final class Leave extends OneAgentCommand {
   public Leave() {
     super(RequestScope.AGENT, "Error leaving");
   }

@@ -9,11 +9,11 @@ import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptHandler;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
@@ -21,7 +21,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 
 /// `consul monitor`.
-public final class Monitor extends ClientCommand {
+public final class Monitor extends OneAgentCommand {
   private static final int BUFFER_BYTES = 16 * 1024;
 
   private final Flag logJson = flags.toggle("log-json", "Formats the log as JSON lines");
@@ -45,6 +45,11 @@ public final class Monitor extends ClientCommand {
         you interrupt it or the agent closes the connection.
         """,
         "consul monitor -log-level=debug");
+  }
+
+  @Override
+  protected boolean acceptsAnyAgent() {
+    return true;
   }
 
   @Override

@@ -2,14 +2,14 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 
 /// `consul reload`.
-public final class Reload extends ClientCommand {
+public final class Reload extends OneAgentCommand {
   public Reload() {
     super(RequestScope.AGENT, "Error reloading");
   }

@@ -20,11 +20,16 @@ public final class Client {
   private final @Nullable Duration timeout;
   private final Usage usage;
 
+  /// See [#forOneAgent]; null if any agent may act.
+  private final @Nullable String node;
+
   public Client(ClientConfig config) {
-    this(config, null, new Usage());
+    this(config, null, new Usage(), null);
   }
 
-  private Client(ClientConfig config, @Nullable Duration timeout, Usage usage) {
+  private Client(
+      ClientConfig config, @Nullable Duration timeout, Usage usage, @Nullable String node) {
+    this.node = node;
     this.usage = usage;
     this.timeout = timeout;
     this.config = config;
@@ -98,7 +103,14 @@ public final class Client {
 
   /// Creates a request with any method.
   public Request request(String method, String path) {
-    return new Request(config, target, timeout, usage, method, path);
+    return new Request(config, target, timeout, usage, method, path).forAgent(node);
+  }
+
+  /// Returns a client whose requests below `/v1/agent/` are refused by any agent but the intended.
+  ///
+  /// @param name its node name; empty for the agent that has the address to itself
+  public Client forOneAgent(String name) {
+    return new Client(config, timeout, usage, name);
   }
 
   /// Returns a client for the same agent that sends another token.
@@ -126,12 +138,13 @@ public final class Client {
             config.stale(),
             config.environment()),
         timeout,
-        usage);
+        usage,
+        node);
   }
 
   /// Returns a client whose requests fail if they take longer, including the whole response.
   public Client withTimeout(Duration limit) {
-    return new Client(config, limit, usage);
+    return new Client(config, limit, usage, node);
   }
 
   /// Returns a client for the lookups of a hint, which do not count in [#usage].

@@ -52,6 +52,9 @@ final class Connection {
 
   private boolean probing;
 
+  /// The socket below all layers; null for a Unix socket.
+  private @Nullable Socket tcpSocket;
+
   Connection(AutoCloseable socket, InputStream in, OutputStream out) {
     this.socket = socket;
     this.in = in;
@@ -78,6 +81,7 @@ final class Connection {
     if (timeout == null) {
       Connection connection = plain.negotiate(target, serverName, proxy, tls);
       connection.plain = plain;
+      connection.tcpSocket = plain.tcpSocket;
       if (plain.socket instanceof Socket tcp) {
         tcp.setSoTimeout(PROBE_SECONDS * 1000);
       }
@@ -86,7 +90,9 @@ final class Connection {
     var deadline = new RequestDeadline(timeout);
     deadline.start(plain);
     try {
-      return deadline.wrap(plain.negotiate(target, serverName, proxy, tls));
+      Connection connection = deadline.wrap(plain.negotiate(target, serverName, proxy, tls));
+      connection.tcpSocket = plain.tcpSocket;
+      return connection;
     } catch (IOException e) {
       deadline.cancel();
       throw deadline.explain(e);
@@ -94,7 +100,13 @@ final class Connection {
   }
 
   private static Connection of(Socket socket) throws IOException {
-    return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
+    var connection = new Connection(socket, socket.getInputStream(), socket.getOutputStream());
+    connection.tcpSocket = socket;
+    return connection;
+  }
+
+  @Nullable Socket tcpSocket() {
+    return tcpSocket;
   }
 
   /// Adds the layers that are needed: TLS to the proxy, a tunnel, and TLS to the server.

@@ -3,6 +3,7 @@ package org.consulkv.cli.client;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,11 @@ public final class Request {
   private static final int MAX_REDIRECTS = 10;
   private static final int FORBIDDEN = 403;
 
+  private static final int MISDIRECTED = 421;
+
+  /// With seven agents behind a random balancer, all of them miss once in five million times.
+  private static final int MAX_CONNECTIONS_FOR_AGENT = 100;
+
   private static final long REFUSAL_WAIT_SECONDS = 60;
 
   /// Commands read these before their query, so they do not count as results.
@@ -46,6 +52,7 @@ public final class Request {
 
   private long streamBytes;
   private boolean toAgent = true;
+  private @Nullable String node;
   private Duration refusalWait;
 
   Request(
@@ -136,6 +143,12 @@ public final class Request {
     return this;
   }
 
+  /// See [Client#forOneAgent].
+  Request forAgent(@Nullable String name) {
+    node = name;
+    return this;
+  }
+
   /// Declares that the server is not an agent, so that a web page is a valid response.
   public Request toOtherServer() {
     toAgent = false;
@@ -188,7 +201,7 @@ public final class Request {
     secret = config.token().secret();
     Redirect at = new Redirect(target, target.prefix() + pathAndQuery());
     for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
-      Response response = sendTo(at);
+      Response response = sendToIntended(at);
       int status = response.status();
       if (!Redirect.isRedirect(status) || response.header("Location").isEmpty()) {
         recordUse(response);
@@ -259,6 +272,17 @@ public final class Request {
     return new ClientError(describe() + ": " + reason);
   }
 
+  /// Connects again while a load balancer chooses other agents than the named one.
+  private Response sendToIntended(Redirect to) {
+    Response response = sendTo(to);
+    int limit = node == null || node.isEmpty() ? 1 : MAX_CONNECTIONS_FOR_AGENT;
+    for (int tried = 1; tried < limit && response.status() == MISDIRECTED; tried++) {
+      response.close();
+      response = sendTo(to);
+    }
+    return response;
+  }
+
   private Response sendTo(Redirect to) {
     AgentAddress server = to.server();
     boolean named = !config.tlsServerName().isEmpty() && target.isSameHost(server);
@@ -273,6 +297,9 @@ public final class Request {
       connection =
           Connection.open(
               config, server, named ? config.tlsServerName() : server.host(), proxy, timeout);
+      if (toAgent && path.startsWith("/v1/agent/")) {
+        describeWay(connection.tcpSocket(), server, proxy != null);
+      }
       write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection);
       return Response.read(connection, this);
     } catch (IOException e) {
@@ -285,6 +312,18 @@ public final class Request {
           error.text(),
           describe() + ": " + error.text(),
           Duration.ZERO);
+    }
+  }
+
+  private void describeWay(@Nullable Socket socket, AgentAddress server, boolean isProxied) {
+    if (socket != null) {
+      headers.put("X-Consul-Connection", List.of(ConnectionEnds.of(socket, server, isProxied)));
+    }
+    if (node != null) {
+      String unnamed = socket == null ? "unix" : "direct";
+      headers.put(
+          "X-Consul-Agent",
+          List.of(node.isEmpty() ? unnamed : "node=" + PercentEncoding.query(node)));
     }
   }
 

@@ -116,6 +116,13 @@ public final class Advice {
     }
     return switch (failure.kind()) {
       case TLS_REQUIRED -> List.of("The agent expects TLS at this address.", useTls(failure));
+      case MISDIRECTED ->
+          List.of(
+              "Name the agent with -node=NAME, as \"consul members\" lists it, or give its own"
+                  + " address in "
+                  + options.address()
+                  + "."
+                  + (failure.path().contains("/service/") ? " Or use -agentless." : ""));
       case ACL_DISABLED ->
           List.of("ACLs are disabled. Set acl.enabled on all agents, and restart them.");
       case NO_LEADER ->

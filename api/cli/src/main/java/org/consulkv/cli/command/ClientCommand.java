@@ -26,6 +26,11 @@ public abstract class ClientCommand extends Command {
   /// Runs the command. Errors of the client may be thrown.
   protected abstract int run(List<String> arguments, Client client, Terminal terminal);
 
+  /// Returns the client with which the command runs.
+  protected Client addressed(Client client) {
+    return client;
+  }
+
   @Override
   protected final int run(List<String> arguments, Terminal terminal) {
     Client client;
@@ -37,7 +42,7 @@ public abstract class ClientCommand extends Command {
     Advice.install(client, clientFlags.options(), terminal, failed -> onRejection(failed, client));
     int status;
     try {
-      status = run(arguments, client, terminal);
+      status = run(arguments, addressed(client), terminal);
       recordUse(client);
       noteHiddenResults(client, terminal);
     } catch (ClientError e) {

@@ -12,18 +12,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptHandler;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 
 /// `consul debug`.
-public final class Debug extends ClientCommand {
+public final class Debug extends OneAgentCommand {
   private static final Duration SHORTEST_DURATION = Duration.ofSeconds(10);
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
   private static final Duration TIME_TO_SAVE = Duration.ofSeconds(30);

@@ -55,7 +55,8 @@ public final class Maint extends ClientCommand {
         what is in maintenance on this agent.
 
         With -node, the servers forward the change to that node's agent, which must be
-        running. For a node without an agent, they change the catalog.
+        running. For a node without an agent, they change the catalog. Through a load
+        balancer, a change needs -node, unless it is that of an agentless instance.
         """,
         "consul maint -enable -service=web-1 -reason='disk replacement'",
         "consul maint -disable -service=web-1",
@@ -83,7 +84,7 @@ public final class Maint extends ClientCommand {
       }
       return node.isSet() ? showNode(client, terminal) : show(client, terminal);
     }
-    return change(client, terminal);
+    return change(client.forOneAgent(""), terminal);
   }
 
   private int change(Client client, Terminal terminal) {

@@ -26,7 +26,10 @@ final class ServiceFlags {
   /// @param defaultId for the help
   ServiceFlags(FlagSet flags, String defaultId) {
     address =
-        flags.string("address", "HOST", "Address of the instance, if it differs from the node's");
+        flags.string(
+            "address",
+            "HOST",
+            "Address of the instance; by default, that of the node or this machine");
     agentless = Placement.declare(flags, "Registers with the cluster instead of this agent");
     id = flags.string("id", "ID", "Identifies the instance; " + defaultId + " if omitted");
     kind =

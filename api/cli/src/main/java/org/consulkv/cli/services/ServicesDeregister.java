@@ -6,16 +6,16 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul services deregister`.
-public final class ServicesDeregister extends ClientCommand {
+public final class ServicesDeregister extends OneAgentCommand {
   static final String INSTANCE_IDS =
       "Give the ID of an instance on this agent; \"consul catalog service NAME\" lists IDs and"
           + " nodes. For an instance with no agent, give -agentless.";

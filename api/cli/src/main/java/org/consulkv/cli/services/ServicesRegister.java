@@ -9,10 +9,10 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagError;
@@ -20,7 +20,7 @@ import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul services register`.
-public final class ServicesRegister extends ClientCommand {
+public final class ServicesRegister extends OneAgentCommand {
   private final ServiceFlags serviceFlags = new ServiceFlags(flags, "the name");
   private final HclReader hcl;
 

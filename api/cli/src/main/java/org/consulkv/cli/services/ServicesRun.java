@@ -10,11 +10,11 @@ import org.consulkv.base.net.MachineName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptHandler;
+import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// `consul services run`.
 ///
 /// Threading: confined to one thread, which supervises the program.
-public final class ServicesRun extends ClientCommand {
+public final class ServicesRun extends OneAgentCommand {
   /// The status with which shells report a program that they cannot start.
   private static final int CANNOT_START = 127;
 

@@ -27,6 +27,13 @@ class AgentInfoCommandsTest {
   }
 
   @Test
+  void doesNotSendACommandWithANameToAnAgentThatWouldIgnoreIt() {
+    agent.on("GET /v1/agent/version", 200, "{}");
+    assertThat(shell.run("leave", "-node=server-2")).isOne();
+    assertThat(agent.requests()).containsExactly("GET /v1/agent/version");
+  }
+
+  @Test
   void listsMembers() {
     agent.on("GET /v1/agent/members?segment=_all", 200, MEMBERS);
     assertThat(shell.run("members")).isZero();

@@ -2,6 +2,7 @@ package org.consulkv.http.agent;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckSettings;
@@ -18,6 +20,7 @@ import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.config.definition.AgentlessDefinitions;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.DeclaredConnection;
 import org.consulkv.http.stream.LeaderPresences;
 import org.consulkv.http.stream.Presences;
 import org.consulkv.http.stream.ProxyRestarts;
@@ -72,7 +75,7 @@ public final class AgentlessRequests {
   void register(ApiRequest request, ServiceDefinition definition, boolean replacesChecks) {
     AgentlessRegistration registration =
         AgentlessDefinitions.of(
-            definition, callerAddress(request), replacesChecks, RegistrantHeader.of(request));
+            definition, instanceAddress(request), replacesChecks, RegistrantHeader.of(request));
     String id = definition.service().id();
     requireNoLocalConflict(id, definition.checks());
     Supplier<Permission> toReplace =
@@ -155,10 +158,27 @@ public final class AgentlessRequests {
         "Invalid agentless registration: " + reason + "; choose another ID");
   }
 
-  /// A client on this machine is reached at the agent's address.
+  /// The address of an instance that names none. Through a load balancer, only the client knows it.
+  /// If that has called a balancer on its own machine, the balancer's address is the right one.
+  private String instanceAddress(ApiRequest request) {
+    var declared = DeclaredConnection.of(request);
+    InetSocketAddress from = declared.from();
+    if (from == null
+        || declared.endsAt(request.exchange().accepted())
+        || (from.getAddress().isLoopbackAddress() && !isLoopback(request.clientIp()))) {
+      return callerAddress(request);
+    }
+    return reachable(AddressFormat.ip(from.getAddress()));
+  }
+
   private String callerAddress(ApiRequest request) {
+    return reachable(request.clientIp());
+  }
+
+  /// A client on this machine is reached at the agent's address.
+  private String reachable(String clientIp) {
     String own = agent.local().node().address();
-    String client = request.clientIp().replaceFirst("%.*", "");
+    String client = clientIp.replaceFirst("%.*", "");
     boolean isHere = client.isEmpty() || (isLoopback(client) && !isLoopback(own));
     return isHere ? own : client;
   }

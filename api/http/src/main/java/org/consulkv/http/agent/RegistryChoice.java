@@ -69,7 +69,7 @@ public final class RegistryChoice {
     route
         .takes(Parameter.AGENTLESS)
         .documentsHeader("X-Consul-Agentless")
-        .with(Route.Trait.ORDERED);
+        .with(Route.Trait.ORDERED, Route.Trait.MAY_BE_AGENTLESS);
   }
 
   /// The entries of a list. Local ones hide agentless ones with the same id, as for other requests,
@@ -93,7 +93,12 @@ public final class RegistryChoice {
   /// Runs one of the steps, possibly later on the event loop of the request.
   ///
   /// @param isLocal whether the local state has the ID that the request names
-  void choose(ApiRequest request, BooleanSupplier isLocal, Runnable local, Runnable agentless) {
+  void choose(ApiRequest request, BooleanSupplier isLocal, Runnable here, Runnable agentless) {
+    Runnable local =
+        () -> {
+          request.api().intendedAgent().requireAddress(request);
+          here.run();
+        };
     if (request.query().has(Parameter.AGENTLESS)) {
       (isExplicit(request) ? agentless : local).run();
     } else if (!enabled || isLocal.getAsBoolean()) {

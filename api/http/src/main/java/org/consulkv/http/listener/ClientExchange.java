@@ -107,6 +107,11 @@ final class ClientExchange implements Exchange {
   }
 
   @Override
+  public SocketAddress accepted() {
+    return connection.channel().localAddress();
+  }
+
+  @Override
   public SocketAddress client() {
     return connection.channel().remoteAddress();
   }

@@ -29,6 +29,11 @@ public interface Exchange {
   /// The address of the client that sent the request.
   SocketAddress client();
 
+  /// The address on which this agent has accepted the client's connection; null if it has none.
+  default @Nullable SocketAddress accepted() {
+    return null;
+  }
+
   /// The IP address of the [#client]; its name is empty on a Unix socket.
   default CallerId address() {
     return CallerId.ofAddress(

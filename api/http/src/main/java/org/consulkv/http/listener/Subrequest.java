@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.SocketAddress;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
+import org.jspecify.annotations.Nullable;
 
 /// A read without a body that an endpoint makes for its client.
 ///
@@ -20,6 +21,11 @@ public abstract class Subrequest implements Exchange {
   @Override
   public RequestTrace trace() {
     return client.trace();
+  }
+
+  @Override
+  public @Nullable SocketAddress accepted() {
+    return client.accepted();
   }
 
   @Override

@@ -28,6 +28,7 @@ public final class Api {
   private final Clock clock;
   private final Executor mayBlock;
   private final boolean isServer;
+  private final IntendedAgent intendedAgent;
   private final byte[] commonHeaders;
 
   public Api(
@@ -38,7 +39,9 @@ public final class Api {
       BodyDecoder bodies,
       Clock clock,
       Executor mayBlock,
-      boolean isServer) {
+      boolean isServer,
+      IntendedAgent intendedAgent) {
+    this.intendedAgent = intendedAgent;
     this.clock = clock;
     this.mayBlock = mayBlock;
     this.config = config;
@@ -85,6 +88,10 @@ public final class Api {
   /// Runs each task on a thread of its own.
   public Executor mayBlock() {
     return mayBlock;
+  }
+
+  public IntendedAgent intendedAgent() {
+    return intendedAgent;
   }
 
   public boolean isServer() {

@@ -56,6 +56,9 @@ public final class Route {
     /// A write must not undo a newer one, so its [delay][ApiRequest#delay] is measured.
     ORDERED,
 
+    /// It may concern agentless instances, so its endpoint checks the [IntendedAgent]'s address.
+    MAY_BE_AGENTLESS,
+
     /// With `?presence`, the request stays open on the agent of its client. That agent also runs a
     /// [late][ApiRequest#isLate] request itself.
     PRESENCE,

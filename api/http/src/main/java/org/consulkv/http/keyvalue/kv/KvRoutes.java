@@ -451,8 +451,9 @@ public final class KvRoutes {
   private void rollback(ApiRequest request) {
     QueryString query = request.query();
     Key key = rollbackScope(request);
-    if (key.encoded().isEmpty() && !query.isOn(Parameter.ALL_KEYS)) {
-      throw ApiRequest.badRequest("Missing prefix. To roll back all keys, add the parameter all");
+    if (key.encoded().isEmpty() != query.isOn(Parameter.ALL_KEYS)) {
+      throw ApiRequest.badRequest(
+          "Name either a key or prefix, or all keys with the parameter all");
     }
     if (query.has(Parameter.CAS) && !query.first(Parameter.CAS).matches("[1-9][0-9]{0,17}")) {
       throw ApiRequest.badRequest("cas must be the Index of a preview of the rollback");

@@ -208,6 +208,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
+  public @Nullable SocketAddress accepted() {
+    return delegate.accepted();
+  }
+
+  @Override
   public SocketAddress client() {
     return delegate.client();
   }

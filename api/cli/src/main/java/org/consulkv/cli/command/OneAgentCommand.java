@@ -1,0 +1,51 @@
+package org.consulkv.cli.command;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.flag.Flag;
+
+/// A command that acts on one agent. Through a load balancer, the agent refuses it unless `-node`
+/// has its name.
+public abstract class OneAgentCommand extends ClientCommand {
+  private static final int MISDIRECTED = 421;
+
+  private final Flag node =
+      flags.string("node", "NAME", "Acts only on this agent, also through a load balancer");
+
+  protected OneAgentCommand(RequestScope scope, String failure) {
+    super(scope, failure);
+  }
+
+  /// Whether the command is harmless on any agent, so that `-node` is never required.
+  protected boolean acceptsAnyAgent() {
+    return false;
+  }
+
+  @Override
+  protected final Client addressed(Client client) {
+    if (!node.isSet()) {
+      return acceptsAnyAgent() ? client : client.forOneAgent("");
+    } else if (node.text().isEmpty()) {
+      throw new CommandError("-node requires the name of a node");
+    }
+    requireSupport(client);
+    return client.forOneAgent(node.text());
+  }
+
+  /// Consul and earlier releases would act whatever the name is. No agent has this one.
+  private static void requireSupport(Client client) {
+    try (Response response =
+        client
+            .request("GET", "/v1/agent/version")
+            .header("X-Consul-Agent", "node=" + NodeNames.VIRTUAL)
+            .send()) {
+      response.expect(MISDIRECTED, 200, 404);
+      if (response.status() != MISDIRECTED) {
+        throw new CommandError(
+            "Error! Nothing was done: the agent does not support -node, which needs consul-kv 2.3",
+            List.of("Give the agent's own address in -http-addr instead."));
+      }
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package org.consulkv.http.route;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.URLDecoder;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses a request that is meant for one agent if this may be another one. Behind a load balancer
+/// each connection may reach another agent, so only the agent that acts can decide that.
+///
+/// | `X-Consul-Agent` | the request is for |
+/// | --- | --- |
+/// | missing | any agent, as in Consul |
+/// | `node=NAME` | the agent with this percent-encoded name |
+/// | `direct` | the agent that has the address which the client has [called][DeclaredConnection] |
+/// | `unix` | the agent that listens on the client's Unix socket |
+///
+/// A forwarded port looks like a load balancer. So the two usual ones also count as direct: any way
+/// to the only agent of a cluster, as in a container for development, and NAT to a client agent, as
+/// with a `hostPort` of Kubernetes. Neither applies with `agentless.enabled`, which is the setting
+/// for agents behind a balancer.
+///
+/// @param advertised the IP addresses at which others are told to reach this agent
+/// @param isAlone whether the cluster has no other agent
+public record IntendedAgent(
+    String nodeName,
+    List<String> advertised,
+    boolean isServer,
+    boolean expectsBalancer,
+    BooleanSupplier isAlone) {
+  private static final String HEADER = "X-Consul-Agent";
+  private static final String NAMED = "node=";
+
+  /// @throws ApiException if the request names another agent
+  public void requireName(ApiRequest request) {
+    String intended = request.header(HEADER);
+    if (intended.startsWith(NAMED) && !isOwn(intended.substring(NAMED.length()))) {
+      throw misdirected("the request names another agent");
+    }
+  }
+
+  private boolean isOwn(String encoded) {
+    try {
+      return FoldedName.same(URLDecoder.decode(encoded, UTF_8), nodeName);
+    } catch (IllegalArgumentException _) {
+      throw ApiRequest.badRequest("The name in " + HEADER + " must be percent-encoded");
+    }
+  }
+
+  /// @throws ApiException if the request is for the agent at an address that others may share
+  public void requireAddress(ApiRequest request) {
+    String intended = request.header(HEADER);
+    if (intended.isEmpty() || intended.startsWith(NAMED)) {
+      return;
+    }
+    SocketAddress accepted = request.exchange().accepted();
+    boolean isSameSocket = intended.equals("unix") && !(accepted instanceof InetSocketAddress);
+    if (!isSameSocket
+        && !isDirect(DeclaredConnection.of(request), request.exchange().client(), accepted)) {
+      throw misdirected(
+          "this address belongs to a load balancer or a proxy, so it may lead to any agent");
+    }
+  }
+
+  boolean isDirect(
+      DeclaredConnection declared, SocketAddress client, @Nullable SocketAddress accepted) {
+    if (declared.endsAt(accepted) || isAdvertised(declared.to(), accepted)) {
+      return true;
+    }
+    boolean isNat = declared.to() != null && client.equals(declared.from());
+    return !expectsBalancer && ((isNat && !isServer) || isAlone.getAsBoolean());
+  }
+
+  /// Many agents advertise the loopback address, so that names none of them.
+  private boolean isAdvertised(@Nullable InetSocketAddress to, @Nullable SocketAddress accepted) {
+    return to != null
+        && !to.getAddress().isLoopbackAddress()
+        && accepted instanceof InetSocketAddress own
+        && to.getPort() == own.getPort()
+        && advertised.contains(AddressFormat.ip(to.getAddress()));
+  }
+
+  private static ApiException misdirected(String reason) {
+    return new ApiException(ErrorKind.MISDIRECTED, "nothing was done: " + reason);
+  }
+}
