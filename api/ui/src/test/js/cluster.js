@@ -64,6 +64,7 @@ export function clusterTests() {
     assert.equal(await agent.value("restored"), "after");
     await submit(page, "Restore", { "Type dc1": "dc1" });
     await gone(page, "Snapshot file");
+    await see(page, "The previous state");
     assert.equal(await agent.value("restored"), "before");
   });
 }

@@ -16,6 +16,7 @@ import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.membership.AbsentMembers;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.store.Store;
@@ -49,6 +50,7 @@ final class ClusterComponents {
             store,
             engine.writes,
             engine.jump,
+            engine.safety,
             clock,
             dependencies.random(),
             timers,
@@ -120,6 +122,7 @@ final class ClusterComponents {
 
     Capabilities capabilities = engine.capabilities;
     capabilities
+        .provide(SafetySnapshots.class, engine.safety)
         .provide(SnapshotOperations.class, snapshots)
         .provide(ClusterMembers.class, context.pool())
         .provide(RaftOperations.class, raft)

@@ -28,6 +28,7 @@ import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.state.Outcome;
@@ -41,6 +42,7 @@ final class EngineComponents implements AutoCloseable {
   final ReadBarrier reads;
   final MemoryGuard memory;
   final IndexJump jump;
+  final SafetySnapshots safety;
   final StateUpgrade upgrade;
   final CommandStamper stamper;
   final CommandProposer writes;
@@ -77,6 +79,11 @@ final class EngineComponents implements AutoCloseable {
             () -> log.status().peers().size() < 2,
             clock);
     memory = new MemoryGuard(config.nodeName(), capacity);
+    safety =
+        new SafetySnapshots(
+            config.nodeName(),
+            store::snapshot,
+            dependencies.resources().pools().of("snapshot-safety", 1));
     jump = new IndexJump(clock, context.cluster());
     upgrade =
         new StateUpgrade(

@@ -2,6 +2,7 @@ package org.consulkv.runtime.server;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,6 +38,7 @@ import org.consulkv.runtime.bootstrap.ServerBootstrapState;
 import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.self.NodeRegistration;
+import org.consulkv.runtime.snapshot.SafetySnapshotFiles;
 import org.consulkv.runtime.snapshot.ScheduledSnapshots;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
@@ -46,6 +48,7 @@ import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.peer.ServerReport;
+import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerLimits;
@@ -80,6 +83,7 @@ public record ServerNode(
     ClusterRpc clusterRpc,
     CompletableFuture<LogTasks> logTasks,
     Optional<ScheduledSnapshots> snapshots,
+    Optional<SafetySnapshotFiles> safetySnapshots,
     LeaderContactMetrics leaderContact,
     PeriodicTask majorityLog,
     GracefulShutdown shutdown)
@@ -204,6 +208,7 @@ public record ServerNode(
             clusterRpc,
             logTasks,
             snapshots(config, dependencies, metrics, server),
+            config.process().dataDir().map(data -> safetySnapshots(data, dependencies, server)),
             LeaderContactMetrics.start(server, metrics, dependencies.timers()),
             MajorityLog.start(server, servers, dependencies.timers(), conditionLog),
             new GracefulShutdown(server, gate, dependencies.timers()));
@@ -322,6 +327,22 @@ public record ServerNode(
     return snapshots;
   }
 
+  private static SafetySnapshotFiles safetySnapshots(
+      Path dataDirectory, AgentDependencies dependencies, Server server) {
+    SnapshotOperations snapshots = server.capability(SnapshotOperations.class);
+    var files =
+        new SafetySnapshotFiles(
+            dataDirectory.resolve("safety-snapshots"),
+            out -> snapshots.save().writeTo(out),
+            server.store()::bytes,
+            dependencies.clock(),
+            dependencies.timers(),
+            dependencies.resources().blocking());
+    server.capability(SafetySnapshots.class).keepIn(files);
+    server.capability(Backups.class).add(files::paths);
+    return files;
+  }
+
   /// A server without a log on disk must listen for calls of other agents, too.
   private static RpcServer listen(
       AgentConfig config, ReloadableConfig reloadable, RpcMethods rpcMethods) {
@@ -415,6 +436,7 @@ public record ServerNode(
     leaderContact.close();
     majorityLog.close();
     snapshots.ifPresent(ScheduledSnapshots::close);
+    safetySnapshots.ifPresent(SafetySnapshotFiles::close);
     // RunningAgent.awaitStart reports a failure.
     var _ =
         logTasks

@@ -54,7 +54,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
               + Pattern.quote(UNSENT_SUFFIX)
               + ")?");
 
-  private static final DateTimeFormatter TIME =
+  static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private static final int REPORTED_FILES = 100;
@@ -163,7 +163,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
   }
 
   /// The message of some errors of the file system is only the path.
-  private static String describe(Throwable e) {
+  static String describe(Throwable e) {
     boolean isBare = e instanceof FileSystemException failed && failed.getReason() == null;
     return isBare || e.getMessage() == null || e.getMessage().isEmpty()
         ? e.toString()
@@ -196,7 +196,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
     Path target =
         directory.resolve(
             String.format(Locale.ROOT, "consul-%08d-%s.snap", sequence, TIME.format(now)));
-    writeVerified(target);
+    writeVerified(target, source);
     // Deletes the previous unsent snapshot, and unfinished files that a crash left behind.
     for (SnapshotFile file : earlier) {
       if (!file.isComplete()) {
@@ -213,9 +213,10 @@ public final class ScheduledSnapshots implements AutoCloseable {
     }
   }
 
-  private void writeVerified(Path target) throws IOException {
+  /// Creates a private file, which appears only after it was read back.
+  static void writeVerified(Path target, Source source) throws IOException {
     Path temporary = Path.of(target + DurableFiles.TEMPORARY_SUFFIX);
-    DurableFiles.createDirectories(directory);
+    DurableFiles.createDirectories(Objects.requireNonNull(target.toAbsolutePath().getParent()));
     try {
       try (var out = new BufferedOutputStream(DurableFiles.createSecret(temporary), 1 << 16)) {
         source.writeTo(out);

@@ -231,7 +231,7 @@ class ScheduledSnapshotsTest {
   }
 
   /// Returns an archive that has the checksum of "the state".
-  private static byte[] archive(String state) {
+  static byte[] archive(String state) {
     var bytes = new ByteArrayOutputStream();
     try (var tar = new GZIPOutputStream(bytes)) {
       add(tar, "meta.json", "{}");

@@ -83,7 +83,8 @@ final class DeletionReport {
   }
 
   /// @param flags those of the command, which select the cluster
-  void print(FlagSet flags, Terminal terminal) {
+  /// @param isSaved whether the leader has saved a snapshot with the keys
+  void print(FlagSet flags, Terminal terminal, boolean isSaved) {
     if (counted && keys == 0) {
       terminal.error("No key had this prefix.");
       return;
@@ -106,8 +107,12 @@ final class DeletionReport {
               + (others.size() > MAX_NAMES ? " and more" : "")
               + ". To delete only a folder, end its name with a slash.");
     }
+    boolean isInHistory = isInHistory();
+    if (isSaved && !isInHistory) {
+      return;
+    }
     terminal.hint(
-        isInHistory()
+        isInHistory
             ? "To undo it, " + KvRollback.instruction(flags, "-recurse -at=" + point, prefix)
             : "The key history does not have these keys. To restore them from a backup, pass the"
                 + " output of \"consul kv export -snapshot=FILE PREFIX\" to \"consul kv"

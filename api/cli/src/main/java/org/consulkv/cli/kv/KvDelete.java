@@ -10,6 +10,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -42,9 +43,9 @@ public final class KvDelete extends ClientCommand {
         "Removes one key or a whole prefix",
         """
         Deleting a key that does not exist succeeds. With -recurse and without KEY, the
-        command deletes every key in the store. A prefix is plain text: "app" includes
-        apple/x, and "app/" does not. On a terminal, -recurse reports what it has
-        deleted, and how to restore it.
+        command deletes every key in the store, after the leader has saved a snapshot.
+        A prefix is plain text: "app" includes apple/x, and "app/" does not. On a
+        terminal, -recurse reports what it has deleted, and how to restore it.
         """,
         "consul kv delete app/color",
         "consul kv delete -recurse app/");
@@ -129,10 +130,16 @@ public final class KvDelete extends ClientCommand {
   /// Scripts are spared the requests of the report.
   private int deleteTree(Client client, Request request, String prefix, Terminal terminal) {
     DeletionReport report = terminal.isScreen() ? DeletionReport.before(client, prefix) : null;
-    request.param("recurse", "").sendOk().close();
+    SafetySnapshotNote note;
+    try (Response response = request.param("recurse", "").sendOk()) {
+      note = new SafetySnapshotNote(response);
+    }
     terminal.print("Success! Deleted keys with prefix: " + prefix);
     if (report != null) {
-      report.print(flags, terminal);
+      report.print(flags, terminal, note.isSaved());
+    }
+    if (prefix.isEmpty()) {
+      note.printAfterDelete(terminal);
     }
     return ExitCode.OK;
   }

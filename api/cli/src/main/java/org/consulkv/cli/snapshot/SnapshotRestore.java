@@ -9,6 +9,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
@@ -17,6 +18,7 @@ import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 
@@ -39,7 +41,8 @@ public final class SnapshotRestore extends ClientCommand {
         "consul snapshot restore [options] FILE",
         "Restores the cluster state from a snapshot",
         """
-        All changes since the snapshot are lost. With ACLs, you need a
+        This undoes all changes since the snapshot. The leader first saves the present
+        state, and the command says how to go back to it. With ACLs, you need a
         management token.
 
         FILE may also be a Consul snapshot. The command then reports what it imports
@@ -52,6 +55,7 @@ public final class SnapshotRestore extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String file = fileArgument(arguments);
+    SafetySnapshotNote note;
     try (Progress progress = terminal.progress();
         InputData data = InputData.ofFile(file, progress)) {
       boolean ofConsul = SnapshotFile.hasConsulFormat(data.rewind());
@@ -71,8 +75,8 @@ public final class SnapshotRestore extends ClientCommand {
             progress.then("Restoring");
             return in;
           };
-      try {
-        request.body(upload, bytes).sendOk().close();
+      try (Response response = request.body(upload, bytes).sendOk()) {
+        note = new SafetySnapshotNote(response);
       } catch (ClientError e) {
         throw e.kind() == FailureKind.REFUSED
             ? new CommandError(failure() + ": " + e.text(), damageHints(data))
@@ -82,6 +86,7 @@ public final class SnapshotRestore extends ClientCommand {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     }
     terminal.print("Restored snapshot");
+    note.printAfterRestore(terminal);
     return ExitCode.OK;
   }
 

@@ -36,21 +36,23 @@ public record FollowSnapshot(InputStream archive, Path spool, boolean overwrite)
               .collect(Collectors.toSet());
       KeyEncryption encryption = context.capability(ConsulFormat.class).encryption();
       var target = new ConsulImport.Target(present, true, members, encryption);
-      return snapshots.replaceState(
-          context.caller(),
-          archive,
-          spool,
-          received ->
-              ConsulFormat.convertFor(target, received, false)
-                  .orElseThrow(() ->
-                      new ApiException(
-                          ErrorKind.BAD_REQUEST,
-                          "the snapshot does not have the format of HashiCorp Consul")),
-          report -> {
-            CopyGuard.contents(CopyGuard.lostChanges(present, report.keptTables()))
-                .forEach(report::overwrite);
-            return new RestoreCommand.Copy(overwrite, report.keptTables(), present.index());
-          });
+      return snapshots
+          .replaceState(
+              context.caller(),
+              archive,
+              spool,
+              received ->
+                  ConsulFormat.convertFor(target, received, false)
+                      .orElseThrow(() ->
+                          new ApiException(
+                              ErrorKind.BAD_REQUEST,
+                              "the snapshot does not have the format of HashiCorp Consul")),
+              report -> {
+                CopyGuard.contents(CopyGuard.lostChanges(present, report.keptTables()))
+                    .forEach(report::overwrite);
+                return new RestoreCommand.Copy(overwrite, report.keptTables(), present.index());
+              })
+          .converted();
     }
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.simulator.cluster;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -149,17 +151,24 @@ final class CallTracer implements Consumer<Call> {
         + request.target();
   }
 
-  private static String describe(Call call, @Nullable Bytes answer, @Nullable Throwable failure) {
+  private String describe(Call call, @Nullable Bytes answer, @Nullable Throwable failure) {
     if (answer == null) {
       return failure instanceof RpcException error
           ? error.reason() + " " + error.getMessage()
           : "cancelled";
     }
     if (!FORWARDING.contains(call.method())) {
-      return digest(answer);
+      return digest(
+          call.method().equals(ApiCalls.API_STREAM.name()) ? withoutDirectory(answer) : answer);
     }
     ForwardedResponse response = ApiCalls.API.decodeResponse(answer);
     return (response.isRefused() ? "refused" : response.status()) + " " + digest(answer);
+  }
+
+  /// The response to a restore names a file, whose directory differs between runs.
+  private Bytes withoutDirectory(Bytes message) {
+    String text = new String(message.shared(), ISO_8859_1);
+    return Bytes.owning(text.replace(cluster.directory().toString(), "").getBytes(ISO_8859_1));
   }
 
   /// Lets the comparison of two traces notice any difference in a message.

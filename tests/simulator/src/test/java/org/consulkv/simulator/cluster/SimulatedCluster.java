@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -64,9 +65,12 @@ public final class SimulatedCluster implements AutoCloseable {
 
   private static Path createDirectory() {
     try {
-      return Files.isWritable(MEMORY_FILE_SYSTEM)
-          ? Files.createTempDirectory(MEMORY_FILE_SYSTEM, "simulator")
-          : Files.createTempDirectory("simulator");
+      Path parent =
+          Files.isWritable(MEMORY_FILE_SYSTEM)
+              ? MEMORY_FILE_SYSTEM
+              : Path.of(System.getProperty("java.io.tmpdir"));
+      // Messages may name its files, so the name has a constant length.
+      return Files.createDirectory(parent.resolve("simulator-" + UUID.randomUUID()));
     } catch (IOException e) {
       throw new UncheckedIOException("failed to create the data directories", e);
     }

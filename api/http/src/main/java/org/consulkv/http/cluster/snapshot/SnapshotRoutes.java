@@ -11,6 +11,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.memory.OutputBudget;
@@ -37,6 +38,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .describe("restoreSnapshot", "Restore the state from a snapshot")
         .takes(Parameter.FORCE)
         .documentsBody(ApiType.BYTES)
+        .documentsHeader(SafetySnapshotHeader.NAME)
         .with(Route.Trait.STREAMS_BODY);
 
     routes
@@ -90,6 +92,6 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     boolean force = flag(request, Parameter.FORCE);
     request.run(
         new SnapshotOperations.Restore(request.exchange().bodyStream(), spool, force),
-        _ -> request.ok());
+        previous -> request.send(SafetySnapshotHeader.add(request.reply(200), previous)));
   }
 }

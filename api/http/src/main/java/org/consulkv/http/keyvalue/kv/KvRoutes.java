@@ -14,6 +14,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;
@@ -132,6 +133,7 @@ public final class KvRoutes {
                 .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::delete)
                 .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
                 .takes(Parameter.RECURSE, Parameter.CAS, Parameter.MESSAGE)
+                .documentsHeader(SafetySnapshotHeader.NAME)
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-health/{key}")
@@ -502,11 +504,17 @@ public final class KvRoutes {
     Optional<Long> cas =
         query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
     String message = query.first(Parameter.MESSAGE);
-    answer(
-        request,
-        cas.isPresent()
-            ? new KvWrites.DeleteCas(key, cas.get(), message)
-            : new KvWrites.Delete(key, query.has(Parameter.RECURSE), message));
+    var delete = new KvWrites.Delete(key, query.has(Parameter.RECURSE), message);
+    if (delete.isOfAllKeys()) {
+      request.run(
+          new KvWrites.DeleteAll(message),
+          saved ->
+              request.json(
+                  SafetySnapshotHeader.add(request.reply(200), saved),
+                  json -> json.writeBoolean(true)));
+    } else {
+      answer(request, cas.isPresent() ? new KvWrites.DeleteCas(key, cas.get(), message) : delete);
+    }
   }
 
   /// Checks the parameters of reads. Writes do not use them, but refuse malformed ones as Consul

@@ -14,6 +14,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.memory.OutputBudget;
@@ -72,6 +73,7 @@ public final class TxnRoutes {
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
         .takes(Parameter.DETAILS, Parameter.MESSAGE, Parameter.STALE, Parameter.CONSISTENT)
         .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))
+        .documentsHeader(SafetySnapshotHeader.NAME)
         .documentsStatus(409);
   }
 
@@ -137,8 +139,8 @@ public final class TxnRoutes {
   }
 
   private static Response reply(ApiRequest request, TxnResult result) {
-    return request
-        .reply(result.isCommitted() ? 200 : 409)
+    return SafetySnapshotHeader.add(
+            request.reply(result.isCommitted() ? 200 : 409), result.safetySnapshot())
         .errorKind(result.isDenied() ? ErrorKind.FORBIDDEN : ErrorKind.CONFLICT);
   }
 

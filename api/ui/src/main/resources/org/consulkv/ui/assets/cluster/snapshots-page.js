@@ -3,7 +3,7 @@ import { copyButton } from "../components/copy.js";
 import { download, openDialog, toast } from "../components/dialog.js";
 import { table } from "../components/lists.js";
 import { badge, elapsed, empty, facts, figure, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
-import { send, write } from "../core/api.js";
+import { send, sendWrite } from "../core/api.js";
 import { bytes, count, shortDuration } from "../core/format.js";
 import { route } from "../core/router.js";
 import { View } from "../core/view.js";
@@ -101,14 +101,28 @@ function openRestore() {
     content(dialog) {
       const servers = dialog.watch({ path: "status/peers", pollMillis: 10_000 }).data?.join(", ");
       return html`
-        <p>All changes since the snapshot are lost.</p>
+        <p>This undoes all changes since the snapshot. The leader first saves the present state.</p>
         <div class="notice warning">${facts({ Datacenter: datacenter, Agent: location.host, Servers: servers })}</div>
         <label>Snapshot file <input name="file" type="file" required /></label>
       `;
     },
     async submit(form) {
-      await write({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) });
+      const response = await sendWrite({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) });
+      showWayBack(new URLSearchParams(response.headers.get("X-Consul-Safety-Snapshot") ?? ""));
       return `Restored ${datacenter}`;
     },
   });
+}
+
+/** @param {URLSearchParams} report says where the leader has saved the state that a restore has replaced */
+function showWayBack(report) {
+  const { status, server, file = "", first, error } = Object.fromEntries(report);
+  if (status === "empty") return;
+  const command = `consul snapshot restore '${file.replaceAll("'", "'\\''")}'`;
+  const repeat = html`<p>This was a repeat. The state before the first time is in <code>${first}</code>.</p>`;
+  const saved = html`<p>Server ${server} has saved it, for up to 72 hours. To go back, run there:</p>
+    <pre>${command}</pre>
+    ${copyButton("command", command)} ${first ? repeat : nothing}`;
+  const missing = error ? `Server ${server} could not save it: ${error}` : "The leader reported no snapshot of it.";
+  openDialog({ title: "The previous state", content: () => (status === "saved" ? saved : problem(missing)) });
 }

@@ -118,8 +118,16 @@ export const fetchJson = async (request) => (await send(request)).json();
  * Changes data, with PUT by default. All changes pass here, so that read-only mode covers them.
  * @param {Request} request
  */
-export async function write(request) {
+export async function sendWrite(request) {
   if (prefers("read-only")) throw new Error("Read-only mode is on.");
-  const text = await (await send({ method: "PUT", ...request })).text();
+  return send({ method: "PUT", ...request });
+}
+
+/**
+ * As `sendWrite`, and returns the body of the response.
+ * @param {Request} request
+ */
+export async function write(request) {
+  const text = await (await sendWrite(request)).text();
   return text ? JSON.parse(text) : null;
 }

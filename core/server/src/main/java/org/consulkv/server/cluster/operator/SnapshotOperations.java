@@ -37,6 +37,8 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.safety.SafetySnapshot;
+import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.server.engine.settings.ServerObserver.Operation;
 import org.consulkv.state.Command;
@@ -79,6 +81,7 @@ public final class SnapshotOperations {
   private final Store store;
   private final CommandProposer writes;
   private final IndexJump jump;
+  private final SafetySnapshots safety;
   private final ServerObserver observer;
 
   private final Clock clock;
@@ -94,6 +97,7 @@ public final class SnapshotOperations {
       Store store,
       CommandProposer writes,
       IndexJump jump,
+      SafetySnapshots safety,
       Clock clock,
       RandomSource randomSource,
       Timers timers,
@@ -110,6 +114,7 @@ public final class SnapshotOperations {
     this.store = store;
     this.writes = writes;
     this.jump = jump;
+    this.safety = safety;
     this.observer = observer;
     this.clock = clock;
     this.randomSource = randomSource;
@@ -225,12 +230,13 @@ public final class SnapshotOperations {
   /// @param archive is closed at the end
   /// @param spool directory for temporary files
   /// @param force as for [ForeignFormat#convert]
-  public record Restore(InputStream archive, Path spool, boolean force) implements OnArchive<Void> {
+  public record Restore(InputStream archive, Path spool, boolean force)
+      implements OnArchive<SafetySnapshot> {
     @Override
-    public Void runBlocking(SnapshotOperations snapshots, Context context) throws IOException {
+    public SafetySnapshot runBlocking(SnapshotOperations snapshots, Context context)
+        throws IOException {
       try (archive) {
-        snapshots.restore(context.caller(), archive, spool, force);
-        return null;
+        return snapshots.restore(context.caller(), archive, spool, force);
       }
     }
   }
@@ -244,19 +250,23 @@ public final class SnapshotOperations {
     }
   }
 
-  void restore(Caller caller, InputStream archive, Path spool, boolean force) {
+  SafetySnapshot restore(Caller caller, InputStream archive, Path spool, boolean force) {
     ForeignFormat format = foreign;
     Function<UploadedSnapshot, Runnable> convert =
         received -> format == null ? () -> {} : format.convert(received, store.snapshot(), force);
-    replaceState(caller, archive, spool, convert, _ -> null).run();
+    Replaced<Runnable> replaced = replaceState(caller, archive, spool, convert, _ -> null);
+    replaced.converted().run();
+    return replaced.previous();
   }
+
+  /// The result of a conversion, and the copy of the state that was replaced.
+  public record Replaced<R>(R converted, SafetySnapshot previous) {}
 
   /// Does the work of [Restore], also for operations with a conversion of their own.
   ///
   /// @param convert gives the upload the native format
   /// @param conditions returns those under which the upload replaces the state; null for none
-  /// @return the result of `convert`
-  public <R> R replaceState(
+  public <R> Replaced<R> replaceState(
       Caller caller,
       InputStream archive,
       Path spool,
@@ -274,15 +284,18 @@ public final class SnapshotOperations {
       adopt(received);
       // The client decides how long the upload takes, and its token may be gone by now.
       caller.current().require(Permission.ACL_WRITE);
+      RestoreCommand.Copy copy = conditions.apply(converted);
       long upload = randomSource.below(Long.MAX_VALUE);
       try {
         Runnable ended = observer.started(Operation.RESTORE);
-        upload(received, upload, conditions.apply(converted));
+        await(writes.propose(new RestoreCommand.Begin(upload))); // the state is current now
+        SafetySnapshot previous = savePrevious(copy);
+        upload(received, upload, copy);
         ended.run();
         LOG.atInfo()
             .addKeyValue("index", store.snapshot().restoreIndex())
             .log("restored a snapshot");
-        return converted;
+        return new Replaced<>(converted, previous);
 
       } catch (ApiException refused) {
         // Starting another upload removes the parts, whose memory may be the reason for the
@@ -349,8 +362,20 @@ public final class SnapshotOperations {
     }
   }
 
+  /// A copy of a followed cluster that replaces the previous copy loses nothing, unless it
+  /// overwrites the changes of clients.
+  private SafetySnapshot savePrevious(RestoreCommand.@Nullable Copy copy) {
+    Snapshot state = store.snapshot();
+    boolean losesNothing =
+        copy != null
+            && CopyGuard.hasCopy(state)
+            && (!copy.overwrite() || CopyGuard.lostChanges(state, copy.kept()).isEmpty());
+    return losesNothing
+        ? new SafetySnapshot.Empty()
+        : safety.before(SafetySnapshots.Cause.RESTORE).join();
+  }
+
   private void upload(UploadedSnapshot received, long upload, RestoreCommand.@Nullable Copy copy) {
-    await(writes.propose(new RestoreCommand.Begin(upload)));
     Deque<CompletableFuture<Outcome>> sent = new ArrayDeque<>();
     long sequence = 0;
     try (InputStream state = received.open()) {

@@ -17,6 +17,8 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.safety.SafetySnapshot;
+import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
@@ -207,14 +209,66 @@ public final class KvWrites {
       this(key, recurse, "");
     }
 
+    public boolean isOfAllKeys() {
+      return recurse && key.encoded().isEmpty();
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return isOfAllKeys();
+    }
+
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       if (!recurse) {
         return done(context, new KvCommand.Delete(key), message);
       }
-      return done(context, new KvCommand.DeleteTree(key), message)
-          .thenCompose(context::afterSettling);
+      return isOfAllKeys()
+          ? new DeleteAll(message).run(context).thenApply(_ -> true)
+          : deleteTree(context, key, message);
     }
+  }
+
+  /// Deletes all keys as [Delete] does, and reports the snapshot that it has saved first.
+  public record DeleteAll(String message)
+      implements OfKey<SafetySnapshot>, RetryableAction<SafetySnapshot> {
+    @Override
+    public Key key() {
+      return Key.of("");
+    }
+
+    @Override
+    public boolean recurse() {
+      return true;
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<SafetySnapshot> run(Context context) {
+      return context
+          .capability(SafetySnapshots.class)
+          .before(SafetySnapshots.Cause.DELETE)
+          .thenCompose(saved -> {
+            context.caller().current().require(permission(context)); // saving may take long
+            return deleteTree(context, key(), message).thenApply(_ -> saved);
+          });
+    }
+
+    @Override
+    public SafetySnapshot resultOf(Outcome outcome, Context context) {
+      var _ = checked(outcome);
+      return new SafetySnapshot.Unreported();
+    }
+  }
+
+  private static CompletableFuture<Boolean> deleteTree(
+      Context context, Key prefix, String message) {
+    return done(context, new KvCommand.DeleteTree(prefix), message)
+        .thenCompose(context::afterSettling);
   }
 
   /// Deletes a key if it has this ModifyIndex.

@@ -11,11 +11,11 @@ import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.keyvalue.kv.ChangeMessage;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
@@ -98,8 +98,9 @@ public final class TxnOperations {
     @Override
     public boolean needsCurrentState(Context context) {
       return transaction.operations().stream()
-          .anyMatch(
-              it -> SessionPermissions.needsCurrentState(context, TxnPermissions.usedSession(it)));
+          .anyMatch(it ->
+              deletesAllKeys(it)
+                  || SessionPermissions.needsCurrentState(context, TxnPermissions.usedSession(it)));
     }
 
     /// The verb precedes each name.
@@ -110,9 +111,21 @@ public final class TxnOperations {
 
     @Override
     public CompletableFuture<TxnResult> run(Context context) {
+      var _ = context.capability(Transactions.class).check(transaction);
+      if (transaction.operations().stream().noneMatch(TxnOperations::deletesAllKeys)
+          || !isPermitted(transaction, context)) {
+        return run(context, context.caller());
+      }
+      return context
+          .capability(SafetySnapshots.class)
+          .before(SafetySnapshots.Cause.DELETE)
+          .thenCompose(
+              saved -> // saving may take long
+              run(context, context.caller().current()).thenApply(result -> result.after(saved)));
+    }
+
+    private CompletableFuture<TxnResult> run(Context context, Caller caller) {
       Transactions transactions = context.capability(Transactions.class);
-      var _ = transactions.check(transaction);
-      Caller caller = context.caller();
       Authorizer rules = caller.authorizer();
       CompletableFuture<TxnOutcome> outcome;
       var isDenied = new AtomicBoolean();
@@ -192,13 +205,23 @@ public final class TxnOperations {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       var _ = context.capability(Transactions.class).check(transaction);
-      Snapshot state = context.snapshot();
       return CompletableFuture.completedFuture(
-          new TxnPermissions(context.caller().authorizer(), state, context.probePermissions())
-                  .denied(transaction)
-                  .isEmpty()
-              && ResultSize.mayExceed(limitBytes, state, transaction, requestBytes));
+          isPermitted(transaction, context)
+              && ResultSize.mayExceed(limitBytes, context.snapshot(), transaction, requestBytes));
     }
+  }
+
+  private static boolean isPermitted(TxnCommand transaction, Context context) {
+    return new TxnPermissions(
+            context.caller().authorizer(), context.snapshot(), context.probePermissions())
+        .denied(transaction)
+        .isEmpty();
+  }
+
+  private static boolean deletesAllKeys(TxnOp operation) {
+    return deletesTree(operation)
+        && operation instanceof TxnOp.KvOp op
+        && op.key().encoded().isEmpty();
   }
 
   private static boolean deletesTree(TxnOp operation) {

@@ -2,6 +2,7 @@ package org.consulkv.server.keyvalue.txn;
 
 import java.util.List;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.safety.SafetySnapshot;
 import org.consulkv.state.txn.TxnOutcome;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +13,26 @@ public final class TxnResult {
   private final TxnOutcome outcome;
   private final Authorizer caller;
   private final boolean isDenied;
+  private final SafetySnapshot saved;
 
   TxnResult(TxnOutcome outcome, Authorizer caller, boolean isDenied) {
+    this(outcome, caller, isDenied, new SafetySnapshot.Unreported());
+  }
+
+  private TxnResult(TxnOutcome outcome, Authorizer caller, boolean isDenied, SafetySnapshot saved) {
+    this.saved = saved;
     this.isDenied = isDenied;
     this.outcome = outcome;
     this.caller = caller;
+  }
+
+  TxnResult after(SafetySnapshot snapshot) {
+    return new TxnResult(outcome, caller, isDenied, snapshot);
+  }
+
+  /// The snapshot from before a transaction that may delete all keys.
+  public SafetySnapshot safetySnapshot() {
+    return saved;
   }
 
   /// Receives the results of a transaction.

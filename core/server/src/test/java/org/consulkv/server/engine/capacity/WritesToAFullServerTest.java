@@ -79,7 +79,7 @@ class WritesToAFullServerTest {
     source.put("restored", VALUE.repeat(10));
     var archive = new ByteArrayOutputStream();
     source.server.capability(SnapshotOperations.class).save().writeTo(archive);
-    Supplier<CompletableFuture<Void>> run =
+    Supplier<CompletableFuture<?>> run =
         () ->
             one.run(
                 new SnapshotOperations.Restore(

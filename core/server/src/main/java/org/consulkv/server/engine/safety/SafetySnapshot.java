@@ -1,0 +1,19 @@
+package org.consulkv.server.engine.safety;
+
+/// The result of saving the state before it is destroyed.
+public sealed interface SafetySnapshot {
+  /// The state is in a file.
+  ///
+  /// @param file an absolute path on that server
+  /// @param first the earlier file with which its series began; empty if it begins one
+  record Saved(String server, String file, String first) implements SafetySnapshot {}
+
+  /// No file could be saved.
+  record Failed(String server, String error) implements SafetySnapshot {}
+
+  /// There was nothing to lose.
+  record Empty() implements SafetySnapshot {}
+
+  /// This server cannot say, as after a failover, or the operation needed none.
+  record Unreported() implements SafetySnapshot {}
+}

@@ -1,0 +1,5 @@
+/// The snapshots that a leader saves before it destroys all keys or the whole state.
+@NullMarked
+package org.consulkv.server.engine.safety;
+
+import org.jspecify.annotations.NullMarked;
