@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Commands warn of agentless instances that cannot fail and of unknown names, and never need the
+/// Commands warn of agentless instances without a check and of unknown names, and never need the
 /// name of the virtual node.
 @Timeout(60)
 @ProcessTier
@@ -37,7 +37,8 @@ class AgentlessWordsTest {
   }
 
   private String register(String id, String placement) {
-    return agent.consul("services", "register", placement, "-name=web", "-id=" + id);
+    return agent.consul(
+        "services", "register", placement, "-name=web", "-id=" + id, "-address=10.0.0.5");
   }
 
   @Test
@@ -57,6 +58,17 @@ class AgentlessWordsTest {
 
     registerWithCheck("bare", "passing");
     assertThat(agent.consul("health")).doesNotContain("Warning");
+  }
+
+  @Test
+  void registerReplacesAPassingInstanceOfAnotherHostOnlyWithTakeover() {
+    registerWithCheck("web-1", "passing");
+    String command = "services register -agentless -name=web -id=web-1 -address=10.0.0.6";
+
+    assertThat(agent.consul(command.split(" ")))
+        .contains("passing instance at \"10.0.0.5\"", "-takeover");
+    assertThat(agent.consul((command + " -takeover").split(" "))).startsWith("Registered");
+    assertThat(agent.get("/v1/catalog/service/web")).contains("10.0.0.6");
   }
 
   @Test

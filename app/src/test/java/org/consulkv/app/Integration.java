@@ -46,6 +46,11 @@ final class Integration implements AutoCloseable {
 
   /// @param directory the working and home directory of the programs
   Integration(Path directory) throws IOException {
+    this(directory, "");
+  }
+
+  /// @param settings further ones of the server
+  Integration(Path directory, String settings) throws IOException {
     this.directory = directory;
     String own = UUID.randomUUID().toString();
     agent =
@@ -53,8 +58,9 @@ final class Integration implements AutoCloseable {
             """
             acl { enabled = true default_policy = "deny" }
             acl { tokens { initial_management = "%s" agent = "%s" } }
+            %s
             """
-                .formatted(MANAGEMENT, own));
+                .formatted(MANAGEMENT, own, settings));
     await("the server", () -> call("GET", "health/node/node1", ""), it -> it.contains("passing"));
     manage(
         "PUT",

@@ -71,18 +71,19 @@ class OwnServicesWithAgentlessTest {
     put("service/deregister/back", "");
     awaitAlias("does not exist");
     put("service/register", "{\"Name\":\"back\"}");
-    awaitAlias("No checks found");
+    awaitAlias("All checks passing"); // its implicit one
   }
 
   @Test
   void ownServicesAnswerWithoutServers() throws IOException {
     put("service/register", "{\"Name\":\"own\",\"ID\":\"elsewhere\"," + PASSING_TTL);
-    assertThat(client.get("/v1/agent/health/service/name/own")).contains("elsewhere");
+    assertThat(client.get("/v1/agent/health/service/name/own?agentless")).contains("elsewhere");
+    assertThat(client.get("/v1/agent/health/service/name/own")).doesNotContain("elsewhere");
 
     server.stop();
 
     assertOwnServicesAnswer();
-    assertThat(client.get("/v1/agent/health/service/name/back")).startsWith("500");
+    assertThat(client.get("/v1/agent/health/service/name/back?agentless")).startsWith("500");
     assertThat(client.get("/v1/agent/services?agentless")).startsWith("500");
   }
 
@@ -95,7 +96,8 @@ class OwnServicesWithAgentlessTest {
   private void assertOwnServicesAnswer() {
     for (String list : List.of("health/service/name/own", "services", "checks")) {
       assertThat(client.get("/v1/agent/" + list)).as(list).startsWith("200").contains("\"own\"");
-      try (var response = client.client().get("/v1/agent/" + list).sendOk()) {
+      try (var response =
+          client.client().get("/v1/agent/" + list).header("X-Consul-Registrant", "1").sendOk()) {
         assertThat(response.header("X-Consul-Warning")).contains("Agentless");
       }
     }

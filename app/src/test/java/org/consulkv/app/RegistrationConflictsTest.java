@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -64,7 +65,13 @@ class RegistrationConflictsTest {
         {"Name":"shop","ID":"%s","Address":"%s","Port":%d,"Check":{"TTL":"1h","Status":"passing"}}
         """
             .formatted(id, address, port);
-    assertThat(agent.put("/v1/agent/service/register?" + query, body)).startsWith("200");
+    agent
+        .client()
+        .put("/v1/agent/service/register?" + query)
+        .header("X-Consul-Registrant", "1; takeover")
+        .body(body.getBytes(UTF_8))
+        .sendOk()
+        .close();
   }
 
   @ParameterizedTest

@@ -12,19 +12,28 @@ import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.machine.Programs;
 import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 @ProgramTier
 class VaultTest {
-  private final Integration consul;
-  private final String storageToken;
+  private static final String AGENTLESS = "agentless";
+
+  @TempDir Path directory;
+
+  private Integration consul;
+  private String storageToken = "";
   private String unsealKey = "";
   private String rootToken = "";
 
-  VaultTest(@TempDir Path directory) throws IOException {
-    consul = new Integration(directory);
-    storageToken = consul.token("vault");
+  @BeforeEach
+  void startServer(TestInfo test) throws IOException {
+    boolean agentless = test.getTags().contains(AGENTLESS);
+    consul = new Integration(directory, "agentless { enabled = " + agentless + " }");
+    storageToken = consul.token(agentless ? "vault-agentless" : "vault");
   }
 
   @AfterEach
@@ -52,6 +61,28 @@ class VaultTest {
     assertThat(call(second, "LIST", "secret/shop", "").at("/data/keys"))
         .map(JsonNode::asText)
         .containsExactly("db", "new");
+    assertThat(consul.output()).doesNotContain("Permission denied");
+  }
+
+  @Test
+  @Tag(AGENTLESS)
+  void registersAndLocksWithoutAnAgentOfItsOwn() throws IOException {
+    Vault vault = start();
+    awaitRegistered("active", vault);
+
+    JsonNode instance = consul.get("health/service/vault").get(0);
+    assertThat(instance.at("/Node/Node").asText()).isEqualTo("_agentless");
+    assertThat(instance.path("Checks").findValuesAsText("CheckID"))
+        .singleElement()
+        .asString()
+        .endsWith("vault-sealed-check");
+    assertThat(consul.get("session/list").findValuesAsText("Node")).containsExactly("_agentless");
+
+    call(vault, "PUT", "sys/seal", "");
+    consul.await(
+        "a sealed instance to fail",
+        () -> consul.get("health/service/vault?passing"),
+        JsonNode::isEmpty);
     assertThat(consul.output()).doesNotContain("Permission denied");
   }
 

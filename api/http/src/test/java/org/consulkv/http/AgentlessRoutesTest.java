@@ -91,13 +91,13 @@ class AgentlessRoutesTest {
     put(web, "/v1/agent/check/pass/service:life?note=fine", "");
     assertThat(get("/v1/health/service/web?passing").text()).contains("_agentless", "fine");
     assertThat(get("/v1/agent/service/life").text()).contains("127.0.0.1", "lan_ipv4");
-    assertThat(api.send(web, "GET", "/v1/agent/services", "").text())
+    assertThat(api.send(web, "GET", "/v1/agent/services?agentless", "").text())
         .contains("life")
         .doesNotContain("\"db\"");
-    assertThat(api.send(web, "GET", "/v1/agent/checks", "").text())
+    assertThat(api.send(web, "GET", "/v1/agent/checks?agentless", "").text())
         .contains("service:life")
         .doesNotContain("service:db");
-    assertThat(get("/v1/agent/health/service/name/web").text()).contains("life");
+    assertThat(get("/v1/agent/health/service/name/web?agentless").text()).contains("life");
 
     put(web, "/v1/agent/service/maintenance/life?enable=true", "");
     put(
@@ -199,6 +199,38 @@ class AgentlessRoutesTest {
   }
 
   @Test
+  void anImplicitCheckProbesOnlyForATokenThatMayRegisterProbes() {
+    String both =
+        api.token(
+            "service \"web\" { policy = \"write\" } node \"_agentless\" { policy = \"write\" }");
+    String body = "{\"Name\":\"web\",\"ID\":\"bare\",\"Address\":\"192.0.2.1\",\"Port\":80}";
+    String check = "{\"Name\":\"own\",\"ServiceID\":\"bare\",\"TTL\":\"1h\"}";
+
+    put(web, REGISTER, body);
+    assertThat(checksOf("bare")).containsExactly("_implicit:bare ttl");
+    put(web, "/v1/agent/check/register", check);
+    assertThat(checksOf("bare")).containsExactly("own ttl");
+    put(web, "/v1/agent/check/deregister/own", "");
+    assertThat(checksOf("bare")).containsExactly("_implicit:bare ttl");
+
+    put(web, "/v1/agent/check/register", check);
+    put(both, "/v1/agent/check/deregister/own", "");
+    assertThat(checksOf("bare")).containsExactly("_implicit:bare tcp");
+    AgentlessCheck stored =
+        AgentlessCheck.ofInstance(api.store.snapshot(), "bare").toList().getFirst();
+    assertThat(OwnChecks.definition(stored.definition().own()).probe().target())
+        .isEqualTo("192.0.2.1:80");
+
+    put(web, "/v1/agent/service/deregister/bare", "");
+  }
+
+  private List<String> checksOf(String id) {
+    return AgentlessCheck.ofInstance(api.store.snapshot(), id)
+        .map(check -> check.id() + " " + check.definition().own().type())
+        .toList();
+  }
+
+  @Test
   void aProbeNeedsTheVirtualNodeToo() {
     String both =
         api.token(
@@ -222,7 +254,7 @@ class AgentlessRoutesTest {
     put(web, REGISTER + "?agentless=false", "{\"Name\":\"web\",\"ID\":\"old\"," + TTL + "}");
     assertThat(put(web, "/v1/agent/check/pass/service:old", "").headers())
         .doesNotContainKey("x-consul-agentless");
-    assertThat(get("/v1/agent/services").text()).contains("\"old\"", "\"db\"");
+    assertThat(get("/v1/agent/services").text()).contains("\"old\"").doesNotContain("\"db\"");
     assertThat(get("/v1/agent/services?agentless").text()).doesNotContain("\"old\"");
     register("old");
     assertThat(api.agent.local().service("old")).isEmpty();

@@ -33,6 +33,7 @@ import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
@@ -98,6 +99,7 @@ class StoredJsonTest {
           AgentlessNode.TABLE,
           AgentlessCheck.TABLE,
           CheckDependent.TABLE,
+          Claim.TABLE,
           // It is shown with the description of its token.
           AclTables.TOKEN_LIMITS,
           // It is shown as details of checks.

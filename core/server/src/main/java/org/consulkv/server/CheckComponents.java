@@ -5,10 +5,12 @@ import java.util.function.Supplier;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.discovery.agentless.AgentlessChecks;
+import org.consulkv.server.discovery.agentless.ImplicitChecks;
 import org.consulkv.server.discovery.checks.CheckSource;
 import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.server.discovery.checks.TtlMonitor;
 import org.consulkv.server.keyvalue.keycheck.KeyChecks;
+import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Snapshot;
 
 /// Creates the leader's timers and probes, which agentless instances and keys share.
@@ -21,8 +23,10 @@ final class CheckComponents {
 
   final TtlMonitor ttls;
   final ServerProbes probes;
+  final ImplicitChecks implicit;
 
-  CheckComponents(ServerDependencies dependencies, EngineComponents engine) {
+  CheckComponents(
+      ServerDependencies dependencies, EngineComponents engine, AclResolver aclResolver) {
     Supplier<Snapshot> state = dependencies.store()::snapshot;
     Timers timers = dependencies.timers();
     ttls =
@@ -44,6 +48,14 @@ final class CheckComponents {
             state,
             timers,
             dependencies.resources().blocking());
-    engine.capabilities.provide(TtlMonitor.class, ttls).provide(ServerProbes.class, probes);
+    implicit =
+        new ImplicitChecks(
+            dependencies.config().datacenter(), engine.writes, state, probes, aclResolver, timers);
+
+    engine
+        .capabilities
+        .provide(ImplicitChecks.class, implicit)
+        .provide(TtlMonitor.class, ttls)
+        .provide(ServerProbes.class, probes);
   }
 }

@@ -77,7 +77,7 @@ public final class Server implements AutoCloseable {
     gateway = engine.newGateway(security.tokens);
     discovery = new DiscoveryComponents(dependencies, engine, security.resolver);
     keyValue = new KeyValueComponents(dependencies, engine, discovery);
-    checks = new CheckComponents(dependencies, engine);
+    checks = new CheckComponents(dependencies, engine, security.resolver);
     observeChanges(dependencies, keyValue.endedSessions, discovery.reconciler);
     cluster = new ClusterComponents(dependencies, engine, discovery.members);
     duties = leaderDuties(dependencies.timers());
@@ -119,6 +119,7 @@ public final class Server implements AutoCloseable {
         .addTimed(
             "agentless_reaper", discovery.instanceReaper::start, discovery.instanceReaper::stop)
         .add("agentless_log", discovery.agentlessLog::start, discovery.agentlessLog::stop)
+        .add("implicit_checks", checks.implicit::start, checks.implicit::stop)
         .add("ttl_monitor", checks.ttls::start, checks.ttls::stop)
         .add("server_probes", checks.probes::start, checks.probes::stop)
         .add("reconciler", discovery.reconciler::start, discovery.reconciler::stop)

@@ -76,6 +76,10 @@ public final class StateVersion {
   /// A sync keeps TTLs. A sync, a rollback and a transaction can refuse to end a lock. Since 2.3.0.
   public static final int KEPT_LOCKS_AND_TTLS = 5;
 
+  /// An agentless instance stores the hosts that have registered it, and keeps its address while it
+  /// passes. Since 2.3.0.
+  public static final int AGENTLESS_CLAIMS = 5;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 4;

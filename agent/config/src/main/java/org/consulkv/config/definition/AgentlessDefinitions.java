@@ -48,14 +48,14 @@ public final class AgentlessDefinitions {
   }
 
   /// @throws ApiException if it cannot be agentless
-  public static AgentlessRegistration of(CheckDefinition check) {
+  public static AgentlessRegistration of(CheckDefinition check, Registrant registrant) {
     if (check.serviceId().isEmpty()) {
       throw invalid(
           "a check needs a ServiceID, because a node check would affect all agentless instances."
               + " For a check of this agent's node, add ?agentless=false");
     }
     return new AgentlessRegistration(
-        Optional.empty(), List.of(stored(check)), false, Registrant.UNKNOWN, Duration.ZERO);
+        Optional.empty(), List.of(stored(check)), false, registrant, Duration.ZERO);
   }
 
   private static AgentlessCheck.Definition stored(CheckDefinition check) {

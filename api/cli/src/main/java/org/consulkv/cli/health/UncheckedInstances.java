@@ -9,10 +9,10 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.rollout.Instance;
 import org.consulkv.cli.rollout.Publication;
 
-/// Warns of agentless instances without a check. They have no node check either, so they pass for
-/// ever, and no list of checks shows them.
+/// Warns of agentless instances without a check of their own.
 final class UncheckedInstances {
   private static final int NAMED = 5;
+  private static final String IMPLICIT_PREFIX = "_implicit:";
 
   private UncheckedInstances() {}
 
@@ -47,8 +47,10 @@ final class UncheckedInstances {
         .filter(it -> NodeNames.isVirtual(it.object("Node")))
         .filter(it ->
             it.objects("Checks").stream()
-                .allMatch(
-                    check -> Instance.isMaintenance(check) || Publication.in(check).isPresent()))
+                .allMatch(check ->
+                    Instance.isMaintenance(check)
+                        || check.text("CheckID").startsWith(IMPLICIT_PREFIX)
+                        || Publication.in(check).isPresent()))
         .map(it -> describe(it.object("Service")))
         .toList();
   }
@@ -67,10 +69,9 @@ final class UncheckedInstances {
     return List.of(
         "Warning: "
             + (total == 1
-                ? "1 instance has no agent and no health check, so it passes even when it is down: "
+                ? "1 instance has no agent and no health check, so an implicit check applies: "
                 : total
-                    + " instances have no agent and no health check, so they pass even when they"
-                    + " are down: ")
+                    + " instances have no agent and no health check, so implicit checks apply: ")
             + String.join(", ", named)
             + (total > named.size() ? " and " + (total - named.size()) + " more" : "")
             + ". Register "

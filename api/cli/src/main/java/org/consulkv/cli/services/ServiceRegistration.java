@@ -46,8 +46,7 @@ public final class ServiceRegistration {
 
   private static final String REGISTRANT = "X-Consul-Registrant";
 
-  private final String registrant =
-      Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+  private final String registrant = newRegistrant();
   private final Client client;
   private final JsonObject service;
   private final String id;
@@ -78,6 +77,15 @@ public final class ServiceRegistration {
     placement = requested;
     id = Placement.idOf(service);
     agentlessTimeout = Duration.ofMillis(Math.clamp(ttl.toMillis() / 5, 1000, TIMEOUT.toMillis()));
+  }
+
+  private static String newRegistrant() {
+    return Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+  }
+
+  /// Lets a single registration replace the process or host that has its ID.
+  static Request takingOver(Request registration) {
+    return registration.header(REGISTRANT, newRegistrant() + "; takeover");
   }
 
   public static String checkId(String serviceId) {

@@ -9,12 +9,14 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FailureKind;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// `consul services register`.
 public final class ServicesRegister extends OneAgentCommand {
   private final ServiceFlags serviceFlags = new ServiceFlags(flags, "the name");
+  private final Flag takeover =
+      flags.toggle("takeover", "Replaces an agentless instance that passes at another address");
   private final HclReader hcl;
 
   public ServicesRegister(HclReader hcl) {
@@ -86,12 +90,17 @@ public final class ServicesRegister extends OneAgentCommand {
     for (JsonObject service : services) {
       String shown = JsonObject.textOf(service.find("Name"));
       List<String> warnings = new ArrayList<>();
+      Request request = client.put("/v1/agent/service/register");
       Placement placement;
       try {
         placement =
             serviceFlags
                 .placement()
-                .register(client, client.put("/v1/agent/service/register"), service, warnings::add);
+                .register(
+                    client,
+                    takeover.isOn() ? ServiceRegistration.takingOver(request) : request,
+                    service,
+                    warnings::add);
       } catch (ClientError e) {
         throw new CommandError(
             "Error registering service " + Quoting.go(shown) + ": " + e.text(),
@@ -106,7 +115,7 @@ public final class ServicesRegister extends OneAgentCommand {
       if (placement == Placement.AGENTLESS && Placement.idOf(service).equals(shown)) {
         terminal.hint(
             "The name is also the ID, which is unique in the datacenter. Give each further"
-                + " instance an ID of its own, or it replaces this one.");
+                + " instance an ID of its own.");
       }
       if (arguments.isEmpty()
           && service.find("Tags") instanceof List<?> tags

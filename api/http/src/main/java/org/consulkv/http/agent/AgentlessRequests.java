@@ -56,8 +56,8 @@ public final class AgentlessRequests {
   private static final int MAX_OUTPUT_BYTES = ResultValidator.MAX_OUTPUT_LENGTH - 128;
 
   private static final String UNCHECKED =
-      "the instance has no agent and no health check, so it passes even when it is down. Register"
-          + " it again with a check";
+      "the instance has no agent and no health check. Until it has a check, the servers probe its"
+          + " port if they may; otherwise it turns critical";
 
   private final Agent agent;
   private final Cluster cluster;
@@ -83,7 +83,7 @@ public final class AgentlessRequests {
     request.caller().require(toReplace.get());
     change(
         request,
-        registration::withAge,
+        age -> registration.asReceived(age, instanceAddress(request)),
         () -> {
           request.markChanged();
           warnIfUnchecked(
@@ -129,9 +129,10 @@ public final class AgentlessRequests {
   }
 
   void register(ApiRequest request, CheckDefinition definition) {
-    AgentlessRegistration registration = AgentlessDefinitions.of(definition);
+    AgentlessRegistration registration =
+        AgentlessDefinitions.of(definition, RegistrantHeader.of(request));
     requireNoLocalConflict("", List.of(definition));
-    change(request, registration::withAge, request::ok);
+    change(request, age -> registration.asReceived(age, instanceAddress(request)), request::ok);
   }
 
   /// Requests for an id that stays in the local state would not reach the agentless instance.
@@ -197,13 +198,18 @@ public final class AgentlessRequests {
         _ ->
             execute(
                 request,
-                new AgentlessOperations.Deregister(serviceId, checkId, registrant, request.delay()),
+                new AgentlessOperations.Deregister(
+                    serviceId, checkId, registrant, request.delay(), instanceAddress(request)),
                 request::ok));
   }
 
   void maintain(ApiRequest request, String id, boolean enable, String reason) {
+    long registrant = RegistrantHeader.of(request).id();
+    String source = instanceAddress(request);
     change(
-        request, _ -> new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason), request::ok);
+        request,
+        _ -> new Maintenance.Switch(AgentlessNode.NAME, id, enable, reason, registrant, source),
+        request::ok);
   }
 
   void heartbeat(ApiRequest request, String id, CheckStatus status, String output) {
@@ -211,14 +217,17 @@ public final class AgentlessRequests {
     long registrant = RegistrantHeader.of(request).id();
     if (Presences.isRequestedBy(request)) {
       request.markAgentless();
-      presences.open(request, new CheckTarget(id, registrant), "", beat);
+      presences.open(request, new CheckTarget(id, registrant, instanceAddress(request)), "", beat);
     } else if (request.isAbandoned() && registrant != 0 && status != CheckStatus.CRITICAL) {
       // Our clients never half-close. This one has timed out, and may since have reported a
       // failure.
       throw givenUp();
     } else {
       Beat sent = LeaderPresences.asReceived(request, beat);
-      execute(request, new AgentlessOperations.Heartbeat(id, "", sent, registrant), request::ok);
+      execute(
+          request,
+          new AgentlessOperations.Heartbeat(id, "", sent, registrant, instanceAddress(request)),
+          request::ok);
     }
   }
 
@@ -233,7 +242,8 @@ public final class AgentlessRequests {
         : Quoting.head(output, Math.min(settings.outputMaxSize(), MAX_OUTPUT_BYTES));
   }
 
-  private record CheckTarget(String checkId, long registrant) implements LeaderPresences.Target {
+  private record CheckTarget(String checkId, long registrant, String source)
+      implements LeaderPresences.Target {
     @Override
     public Read<String> id() {
       return new AgentlessOperations.TtlRegistration(checkId);
@@ -246,7 +256,7 @@ public final class AgentlessRequests {
 
     @Override
     public Action<Void> heartbeat(String registration, Beat beat) {
-      return new AgentlessOperations.Heartbeat(checkId, registration, beat, registrant);
+      return new AgentlessOperations.Heartbeat(checkId, registration, beat, registrant, source);
     }
 
     @Override
@@ -262,6 +272,23 @@ public final class AgentlessRequests {
     request.follow(
         read(request, read, options),
         found -> then.accept(Listing.ofReplicated(found.value(), stateMark)));
+  }
+
+  /// As [#read], for a list. Unless it asks for all agentless instances, it has only those of the
+  /// process that the request names; see [RegistryChoice#chooseForList].
+  void list(
+      ApiRequest request, Instances read, QueryOptions options, Consumer<Listing<Instance>> then) {
+    if (RegistryChoice.isExplicit(request)) {
+      read(request, read, options, then);
+      return;
+    }
+
+    long registrant = RegistrantHeader.of(request).id();
+    read(
+        request,
+        read,
+        options,
+        found -> then.accept(found.map(all -> all.filter(it -> it.registrant() == registrant))));
   }
 
   /// Cancelling ends a blocking query.

@@ -83,16 +83,19 @@ public final class CheckRoutes {
                 .on("GET", Guard.FILTERED, this::checks)
                 .describe("listLocalChecks", "List the agent's health checks", ApiType.CHECK.map())
                 .takes(Parameter.FILTER)
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/check/register")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.check(this::register))
                 .describe("registerCheck", "Register a health check")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.CHECK_DEFINITION),
             routes
                 .at("/v1/agent/check/deregister/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
-                .describe("deregisterCheck", "Remove a health check from the agent"),
+                .describe("deregisterCheck", "Remove a health check from the agent")
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/check/pass/{id}")
                 .on(
@@ -140,7 +143,7 @@ public final class CheckRoutes {
         !state.isEmpty(),
         () -> list(request, Listing.ofLocal(localChecks(request))),
         options ->
-            agentless.read(
+            agentless.list(
                 request,
                 Instances.ALL,
                 options,

@@ -71,6 +71,7 @@ public final class LocalHealthRoutes {
                 ApiType.TEXT)
             .takes(Parameter.FORMAT_HEALTH)
             .documentsHeader("X-Consul-Warning")
+            .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
             .documentsStatus(404, 429, 503));
   }
 
@@ -141,7 +142,7 @@ public final class LocalHealthRoutes {
         !local.isEmpty(),
         () -> respond(request, name, Listing.ofLocal(local)),
         options ->
-            agentless.read(
+            agentless.list(
                 request,
                 new Instances("", name),
                 options,

@@ -86,7 +86,7 @@ public final class RegistryChoice {
   }
 
   /// Whether the parameter asks for agentless instances only.
-  private static boolean isExplicit(ApiRequest request) {
+  static boolean isExplicit(ApiRequest request) {
     return request.query().isOn(Parameter.AGENTLESS);
   }
 
@@ -115,10 +115,19 @@ public final class RegistryChoice {
   /// servers. So if there are any, the agentless part is read stale without a leader, and left out
   /// without a server. A short call finds that out first, because a long list may take any time.
   ///
+  /// Programs deregister the entries that they do not know. So without the parameter, a list has
+  /// agentless entries only for a caller that names its process. Nothing else proves who has
+  /// registered an instance: hosts share tokens, and any address may be that of a proxy.
+  ///
   /// @param merged reads the agentless entries with these options, and adds the local ones
   void chooseForList(
       ApiRequest request, boolean hasLocal, Runnable local, Consumer<QueryOptions> merged) {
-    if (!enabled || !hasLocal || request.query().has(Parameter.AGENTLESS)) {
+    if (!isExplicit(request) && (!enabled || RegistrantHeader.of(request).id() == 0)) {
+      local.run();
+      return;
+    }
+
+    if (!hasLocal || request.query().has(Parameter.AGENTLESS)) {
       choose(request, () -> false, local, () -> merged.accept(QueryOptions.DEFAULT));
       return;
     }

@@ -73,6 +73,7 @@ public final class ServiceRoutes {
                 .on("GET", Guard.FILTERED, this::services)
                 .describe("listLocalServices", "List the agent's services", ApiType.SERVICE.map())
                 .takes(Parameter.FILTER)
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/service/{id}")
@@ -97,7 +98,8 @@ public final class ServiceRoutes {
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService)
                 .describe(
                     "setServiceMaintenance", "Enable or disable maintenance mode for a service")
-                .takes(Parameter.ENABLE, Parameter.REASON))
+                .takes(Parameter.ENABLE, Parameter.REASON)
+                .documentsRequestHeader(RegistrantHeader.DESCRIPTION))
         .forEach(route -> RegistryChoice.declare(route.with(Route.Trait.REFUSES_NAMESPACES)));
     routes
         .at("/v1/agent/maintenance")
@@ -112,7 +114,7 @@ public final class ServiceRoutes {
         !state.isEmpty(),
         () -> list(request, Listing.ofLocal(localServices(request))),
         options ->
-            agentless.read(
+            agentless.list(
                 request,
                 Instances.ALL,
                 options,

@@ -2,6 +2,7 @@ package org.consulkv.state.agentless;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
@@ -123,14 +124,19 @@ public record AgentlessCheck(
 
   /// Returns the holder of an instance. One without checks has none.
   public static InstanceHolder holderOf(StateView view, String serviceId) {
+    return ofInstance(view, serviceId)
+        .map(AgentlessCheck::holder)
+        .findFirst()
+        .orElse(InstanceHolder.NONE);
+  }
+
+  /// Returns the rows of the checks of an instance.
+  public static Stream<AgentlessCheck> ofInstance(StateView view, String serviceId) {
     return view
         .all(CatalogTables.CHECK_NODE_SERVICE, AgentlessNode.scoped(serviceId), WatchSet.NONE)
         .toList()
         .stream()
-        .flatMap(check -> view.first(ID, check.id(), WatchSet.NONE).stream())
-        .map(AgentlessCheck::holder)
-        .findFirst()
-        .orElse(InstanceHolder.NONE);
+        .flatMap(check -> view.first(ID, check.id(), WatchSet.NONE).stream());
   }
 
   /// Its row in the catalog.

@@ -27,19 +27,40 @@ public sealed interface AgentlessCommand extends Command {
   /// @param probeLimitBytes the outcome is [AgentlessOutcome.TooManyProbes] if the command would
   ///   raise [AgentlessNode#probeBytes] above this
   /// @param registrant the outcome is [AgentlessOutcome.Replaced] if a later one holds the instance
+  /// @param host the sender. If [Claim#obstacle] finds one, the outcome is
+  ///   [AgentlessOutcome.Taken], and only the claim changes
   record Register(
       String datacenter,
       Optional<Service> service,
       List<AgentlessCheck.Definition> checks,
       boolean replacesChecks,
       long probeLimitBytes,
-      Registrant registrant)
+      Registrant registrant,
+      Claim.Host host)
       implements AgentlessCommand {
     /// The most checks of one instance.
     public static final int MAX_CHECKS = 64;
 
     public Register {
       checks = List.copyOf(checks);
+    }
+
+    /// Without a known sender.
+    public Register(
+        String datacenter,
+        Optional<Service> service,
+        List<AgentlessCheck.Definition> checks,
+        boolean replacesChecks,
+        long probeLimitBytes,
+        Registrant registrant) {
+      this(
+          datacenter,
+          service,
+          checks,
+          replacesChecks,
+          probeLimitBytes,
+          registrant,
+          Claim.Host.UNKNOWN);
     }
 
     /// The rows of its checks in the catalog.
@@ -53,8 +74,8 @@ public sealed interface AgentlessCommand extends Command {
     }
   }
 
-  /// Removes an instance, unless another service or process has its ID by now.
-  record Deregister(String serviceId, String serviceName, long registrant)
+  /// Removes an instance, unless another service, process or host has its ID by now.
+  record Deregister(String serviceId, String serviceName, long registrant, Claim.Host host)
       implements AgentlessCommand {}
 
   /// Stores results, each for an [AgentlessCheck#registration] that still exists.

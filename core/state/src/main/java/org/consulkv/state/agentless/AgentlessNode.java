@@ -21,7 +21,7 @@ import org.consulkv.state.radix.WatchSet;
 public record AgentlessNode(long probeBytes, long index) {
   public static final String NAME = Node.AGENTLESS;
 
-  private static final Index<AgentlessNode, String> ID =
+  public static final Index<AgentlessNode, String> ID =
       Index.unique("id", _ -> NAME, Index::nameKey);
 
   public static final Table<AgentlessNode> TABLE =

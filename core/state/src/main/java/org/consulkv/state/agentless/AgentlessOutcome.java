@@ -17,6 +17,9 @@ public sealed interface AgentlessOutcome extends Outcome {
   /// Nothing was changed, because a later process holds the instance.
   record Replaced(String serviceId) implements AgentlessOutcome {}
 
+  /// The instance was not changed, because it passes at another address.
+  record Taken(String serviceId, String address) implements AgentlessOutcome {}
+
   /// The ids of the instances that were removed.
   record Removed(List<String> serviceIds) implements AgentlessOutcome {
     public Removed {

@@ -16,6 +16,7 @@ import org.consulkv.state.agentless.AgentlessCommand.Register;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.AgentlessOutcome;
 import org.consulkv.state.agentless.CheckFailure;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
@@ -49,8 +50,18 @@ public final class AgentlessApply {
             .map(Service::id)
             .or(() -> register.checks().stream().map(Definition::serviceId).findFirst())
             .orElse("");
+    Optional<Service> claimed =
+        register.service().filter(_ -> txn.version() >= StateVersion.AGENTLESS_CLAIMS);
+    Optional<Service> obstacle =
+        claimed.flatMap(next -> Claim.obstacle(txn, next, register.registrant()));
+    if (obstacle.isPresent()) {
+      Claim.of(txn, id).refuse(txn, register.host());
+      return new AgentlessOutcome.Taken(id, obstacle.get().address());
+    }
+
+    Optional<Service> stored = txn.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id));
     boolean moved =
-        txn.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id))
+        stored
             .flatMap(old -> register.service().filter(next -> InstanceHolder.moves(old, next)))
             .isPresent();
     InstanceHolder former = AgentlessCheck.holderOf(txn, id);
@@ -76,6 +87,13 @@ public final class AgentlessApply {
     if (probeBytes(txn) > Math.max(bytesBefore, register.probeLimitBytes())) {
       txn.rollback(before);
       return new AgentlessOutcome.TooManyProbes();
+    }
+
+    if (claimed.isPresent()) {
+      String address = claimed.get().address();
+      boolean isElsewhere =
+          stored.filter(old -> !FoldedName.same(old.address(), address)).isPresent();
+      Claim.of(txn, id).accept(txn, register.host(), isElsewhere);
     }
     return AgentlessOutcome.DONE;
   }
@@ -144,7 +162,11 @@ public final class AgentlessApply {
 
   private static Outcome deregister(Transaction txn, AgentlessCommand.Deregister command) {
     String id = command.serviceId();
-    return AgentlessCheck.holderOf(txn, id).admits(command.registrant())
+    InstanceHolder holder = AgentlessCheck.holderOf(txn, id);
+    boolean isRival =
+        !holder.is(command.registrant())
+            && Claim.of(txn, id).rivalryOf(command.host()) != Claim.Rivalry.NONE;
+    return holder.admits(command.registrant()) && !isRival
         ? CatalogApply.apply(
             txn, new CatalogCommand.Deregister(AgentlessNode.NAME, id, "", command.serviceName()))
         : AgentlessOutcome.DONE;

@@ -6,6 +6,8 @@ import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.Subject;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.CatalogTables.ServiceChange;
@@ -54,6 +56,9 @@ final class ServiceApply {
     }
     txn.touch(CatalogTables.CHECKS);
     txn.remove(CatalogTables.SERVICES, service);
+    if (AgentlessNode.hasName(service.node())) {
+      Claim.remove(txn, service.id());
+    }
     markChanged(txn, service.name());
   }
 

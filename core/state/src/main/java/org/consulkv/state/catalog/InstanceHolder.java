@@ -13,7 +13,7 @@ import org.consulkv.base.text.FoldedName;
 /// attempt. Clocks can differ or go back, so a first attempt always wins, and gets a rank above
 /// that of its predecessor.
 ///
-/// Requests that name no [Registrant] are never refused. Such a registration changes the holder
+/// Requests that name no [Registrant] are not refused here. Such a registration changes the holder
 /// only if it gives the instance another name, address or port. Otherwise an operator who edits the
 /// tags would end the heartbeats of the process.
 ///
@@ -25,6 +25,11 @@ public record InstanceHolder(long registrant, long rank) {
   /// Whether this process may send heartbeats for the instance, and deregister it.
   public boolean admits(long id) {
     return id == 0 || rank == 0 || id == registrant;
+  }
+
+  /// Whether a request names the process that holds the instance.
+  public boolean is(long id) {
+    return id != 0 && id == registrant;
   }
 
   /// Whether the holder has replaced this process.

@@ -8,6 +8,7 @@ import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
@@ -72,7 +73,8 @@ public final class Tables {
               AgentlessCheck.TABLE,
               CheckDependent.TABLE,
               Activity.TABLE,
-              ActivityStatus.TABLE));
+              ActivityStatus.TABLE,
+              Claim.TABLE));
 
   private Tables() {}
 }

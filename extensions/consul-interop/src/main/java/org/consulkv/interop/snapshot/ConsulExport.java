@@ -30,6 +30,7 @@ import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
@@ -74,6 +75,7 @@ public final class ConsulExport {
           CheckHistory.TABLE,
           AgentlessNode.TABLE,
           CheckDependent.TABLE,
+          Claim.TABLE,
           KvTable.REAPED,
           ReapedFolders.TABLE,
           SyncTable.TABLE,

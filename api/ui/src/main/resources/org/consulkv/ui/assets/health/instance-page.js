@@ -65,13 +65,14 @@ export function instancePage(view, row, all) {
 }
 
 /** @param {DetailedCheck} check */
-const isHealthCheck = (check) => !isMaintenance(check) && !isPublication(check);
+const isHealthCheck = (check) =>
+  !isMaintenance(check) && !isPublication(check) && !check.CheckID.startsWith("_implicit:");
 
 /** @param {InstanceRow} row of an agentless instance */
 const explanation = ({ Checks }) =>
   `This instance is registered with the cluster instead of an agent. ${
     !Checks.some(isHealthCheck)
-      ? "It has no checks, so it passes even when it is down, and stays listed until it is deregistered."
+      ? "It has no checks of its own, so an implicit check applies."
       : "The leader runs its checks, and any agent can pass on its heartbeats."
   }`;
 

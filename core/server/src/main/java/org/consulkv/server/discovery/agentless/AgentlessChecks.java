@@ -11,6 +11,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCommand;
+import org.consulkv.state.agentless.ImplicitCheck;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.TreeScan;
@@ -96,6 +97,13 @@ public final class AgentlessChecks implements CheckSource {
     @Override
     public String statusFor(CheckResult result) {
       return row.statusFor(result);
+    }
+
+    @Override
+    public String expiredOutput(String lastOutput) {
+      return ImplicitCheck.hasId(row.id())
+          ? ImplicitCheck.UNCHECKED
+          : LeaderCheck.super.expiredOutput(lastOutput);
     }
 
     @Override

@@ -105,8 +105,8 @@ public final class AgentlessLog {
           .addKeyValue("service", subject.serviceId())
           .addKeyValue("name", subject.service())
           .log(
-              "agentless instance has no health check, so it passes even when it is down; register"
-                  + " it with a check");
+              "agentless instance has no health check, so an implicit one applies; register it with"
+                  + " a check");
     }
   }
 

@@ -31,6 +31,8 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.agentless.Claim;
+import org.consulkv.state.agentless.ImplicitCheck;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
@@ -44,14 +46,17 @@ public final class AgentlessOperations {
   private AgentlessOperations() {}
 
   /// An agentless instance with its checks.
-  public record Instance(Service service, List<Check> checks) {
+  ///
+  /// @param registrant the process that holds it; 0 if that is unknown
+  public record Instance(Service service, List<Check> checks, long registrant) {
     public Instance {
       checks = List.copyOf(checks);
     }
 
-    /// Whether an instance with these checks can never fail. Maintenance mode is no health check.
+    /// Whether an instance has no health check of its own. Maintenance mode is none.
     public static boolean lacksCheck(List<Check> checks) {
-      return checks.stream().allMatch(check -> Check.isMaintenance(check.id()));
+      return checks.stream()
+          .allMatch(check -> Check.isMaintenance(check.id()) || ImplicitCheck.hasId(check.id()));
     }
   }
 
@@ -110,7 +115,8 @@ public final class AgentlessOperations {
                   CatalogTables.CHECK_NODE_SERVICE,
                   AgentlessNode.scoped(service.id()),
                   WatchSet.NONE)
-              .toList());
+              .toList(),
+          AgentlessCheck.holderOf(state, service.id()).registrant());
     }
   }
 
@@ -156,8 +162,15 @@ public final class AgentlessOperations {
   /// @param registrant the process that must hold the instance; 0 for any
   /// @param age how long the request has waited in an agent. If a registration was sent in that
   ///   time, it succeeds without a change, as if it had come first
-  public record Deregister(String serviceId, String checkId, long registrant, Duration age)
+  /// @param source the IP address from which the request came; empty if that is unknown
+  public record Deregister(
+      String serviceId, String checkId, long registrant, Duration age, String source)
       implements RetryableAction.WithoutResult {
+
+    public Deregister(String serviceId, String checkId, long registrant, Duration age) {
+      this(serviceId, checkId, registrant, age, "");
+    }
+
     @Override
     public boolean hasPriority(Context context) {
       return true;
@@ -201,14 +214,36 @@ public final class AgentlessOperations {
           owner(context)
               .orElseThrow(() ->
                   serviceId.isEmpty() ? unknown("check", checkId) : unknown("service", serviceId));
+      Claim.Host sender = InstanceHolders.sender(context, source);
       if (serviceId.isEmpty()) {
-        var command = new CatalogCommand.Deregister(AgentlessNode.NAME, "", checkId, owner);
-        return remove(Subject.check(checkId), command, context);
+        return removeCheck(owner, sender, context);
       }
-      InstanceHolders.require(
-          AgentlessCheck.holderOf(context.snapshot(), serviceId), registrant, serviceId);
-      var command = new AgentlessCommand.Deregister(serviceId, owner, registrant);
+      InstanceHolders.requireAgentless(context.snapshot(), serviceId, registrant, sender, false);
+      var command = new AgentlessCommand.Deregister(serviceId, owner, registrant, sender);
       return remove(Subject.instance(serviceId), command, context);
+    }
+
+    private CompletableFuture<Void> removeCheck(String owner, Claim.Host sender, Context context) {
+      if (ImplicitCheck.hasId(checkId)) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            "an implicit check cannot be deregistered; it ends when the instance gets another"
+                + " check");
+      }
+
+      Snapshot state = context.snapshot();
+      String id =
+          state
+              .first(CatalogTables.CHECK_ID, AgentlessNode.scoped(checkId), WatchSet.NONE)
+              .orElseThrow()
+              .serviceId();
+      InstanceHolders.requireAgentless(state, id, registrant, sender, false);
+
+      Service instance = service(state, id).orElseThrow();
+      boolean mayProbe = context.caller().has(AgentlessRegistration.TO_PROBE);
+      var command = new CatalogCommand.Deregister(AgentlessNode.NAME, "", checkId, owner);
+      return remove(Subject.check(checkId), command, context)
+          .thenCompose(_ -> context.capability(ImplicitChecks.class).settle(instance, mayProbe));
     }
 
     private CompletableFuture<Void> remove(Subject subject, Command command, Context context) {
@@ -286,8 +321,15 @@ public final class AgentlessOperations {
   ///
   /// @param registration the [TtlRegistration] that the check must have; empty for any
   /// @param registrant the process that must hold the instance; 0 for any
-  public record Heartbeat(String checkId, String registration, Beat beat, long registrant)
+  /// @param source the IP address from which the request came; empty if that is unknown
+  public record Heartbeat(
+      String checkId, String registration, Beat beat, long registrant, String source)
       implements Action<Void> {
+
+    public Heartbeat(String checkId, String registration, Beat beat, long registrant) {
+      this(checkId, registration, beat, registrant, "");
+    }
+
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -325,8 +367,7 @@ public final class AgentlessOperations {
       }
       Optional<AgentlessCheck> found =
           context.snapshot().first(AgentlessCheck.TTL, checkId, WatchSet.NONE);
-      found.ifPresent(
-          row -> InstanceHolders.require(row.holder(), registrant, row.definition().serviceId()));
+      found.ifPresent(row -> requireHolder(row, context));
       if (!registration.isEmpty()
           && found.filter(row -> row.registration().equals(registration)).isEmpty()) {
         throw new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered or replaced");
@@ -338,6 +379,17 @@ public final class AgentlessOperations {
       return context
           .capability(TtlMonitor.class)
           .heartbeat(AgentlessChecks.of(row), limitedBy(row), context);
+    }
+
+    private void requireHolder(AgentlessCheck row, Context context) {
+      if (!row.holder().is(registrant)) {
+        InstanceHolders.requireAgentless(
+            context.snapshot(),
+            row.definition().serviceId(),
+            registrant,
+            InstanceHolders.sender(context, source),
+            !beat.status().equals(Check.CRITICAL));
+      }
     }
 
     private Beat limitedBy(AgentlessCheck row) {

@@ -28,10 +28,13 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessCheck.Definition;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.AgentlessOutcome;
+import org.consulkv.state.agentless.Claim;
+import org.consulkv.state.agentless.ImplicitCheck;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Registrant;
@@ -47,20 +50,24 @@ import org.consulkv.state.radix.WatchSet;
 /// @param service empty to register only a check
 /// @param replacesChecks whether to remove the other checks of the instance
 /// @param age how long the request has waited in an agent; see [RecentRegistrations]
+/// @param source the IP address from which the request came; empty if that is unknown
 public record AgentlessRegistration(
     Optional<Service> service,
     List<Definition> checks,
     boolean replacesChecks,
     Registrant registrant,
-    Duration age)
+    Duration age,
+    String source)
     implements RetryableAction.WithoutResult {
   /// The longest JSON of a definition.
   public static final int MAX_DEFINITION_BYTES = 8192;
 
+  private static final int MAX_SOURCE_LENGTH = 255;
+
   /// The longest TTL, interval or grace period.
   public static final Duration MAX_DURATION = Duration.ofDays(3650);
 
-  private static final Permission TO_PROBE =
+  static final Permission TO_PROBE =
       Permission.of(Resource.NODE, Access.WRITE, AgentlessNode.NAME)
           .deniedWith(
               Denial.PHRASE
@@ -72,8 +79,18 @@ public record AgentlessRegistration(
     checks = List.copyOf(checks);
   }
 
-  public AgentlessRegistration withAge(Duration other) {
-    return new AgentlessRegistration(service, checks, replacesChecks, registrant, other);
+  public AgentlessRegistration(
+      Optional<Service> service,
+      List<Definition> checks,
+      boolean replacesChecks,
+      Registrant registrant,
+      Duration age) {
+    this(service, checks, replacesChecks, registrant, age, "");
+  }
+
+  /// Adds what only the agent that has received the request knows.
+  public AgentlessRegistration asReceived(Duration waited, String from) {
+    return new AgentlessRegistration(service, checks, replacesChecks, registrant, waited, from);
   }
 
   /// The id of the instance that it concerns.
@@ -97,7 +114,10 @@ public record AgentlessRegistration(
       throw invalid("an agentless instance needs an ID, a Name and an Address");
     }
     RecentRegistrations.validate(age);
-    NameValidator.require(command("", 0));
+    if (source.length() > MAX_SOURCE_LENGTH) {
+      throw invalid("its source is no IP address");
+    }
+    NameValidator.require(command("", checks, 0, Claim.Host.UNKNOWN));
     service.ifPresent(RegistrationValidator::requireService);
     checks.forEach(this::validate);
   }
@@ -105,6 +125,7 @@ public record AgentlessRegistration(
   private void validate(Definition check) {
     if (check.id().isEmpty()
         || Check.isMaintenance(check.id())
+        || ImplicitCheck.hasId(check.id())
         || FoldedName.same(check.id(), Check.SERF_HEALTH)) {
       throw invalid("CheckID " + Quoting.go(check.id()) + " is reserved");
     }
@@ -158,7 +179,23 @@ public record AgentlessRegistration(
   @Override
   public CompletableFuture<Void> run(Context context) {
     return CommandProposer.untilOwnersHold(() -> propose(context))
-        .thenAccept(AgentlessRegistration::requireDone);
+        .thenAccept(AgentlessRegistration::requireDone)
+        .thenCompose(_ -> settleImplicitCheck(context));
+  }
+
+  private CompletableFuture<Void> settleImplicitCheck(Context context) {
+    return instance(context.store().snapshot())
+        .map(it ->
+            context
+                .capability(ImplicitChecks.class)
+                .settle(it, service.isPresent() && context.caller().has(TO_PROBE)))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /// The instance that it registers, or else the stored one.
+  private Optional<Service> instance(Snapshot state) {
+    return service.or(() ->
+        state.first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(serviceId()), WatchSet.NONE));
   }
 
   @Override
@@ -169,22 +206,33 @@ public record AgentlessRegistration(
   private CompletableFuture<Outcome> propose(Context context) {
     Snapshot state = context.store().snapshot();
     Service written =
-        service
-            .or(() ->
-                state.first(
-                    CatalogTables.SERVICE_ID, AgentlessNode.scoped(serviceId()), WatchSet.NONE))
+        instance(state)
             .orElseThrow(() ->
                 ApiException.refused("ServiceID " + Quoting.go(serviceId()) + " does not exist"));
     var access = new CatalogWriteAccess(context.caller().authorizer(), state);
     Permission needed = access.toWrite(AgentlessNode.NAME, written);
     context.caller().require(service.isPresent() ? needed : needed.concealingName());
+    requireOwnId(state, context);
+
+    List<Definition> defined =
+        checks.isEmpty()
+            ? context
+                .capability(ImplicitChecks.class)
+                .forRegistration(state, written, replacesChecks, context.caller().has(TO_PROBE))
+            : checks;
+    // An implicit probe has been admitted already, and must not fail the registration.
     long probeLimit =
-        hasProbes() ? context.capability(ServerProbes.class).bytesFor(AgentlessChecks.SOURCE) : 0;
+        hasProbes()
+            ? context.capability(ServerProbes.class).bytesFor(AgentlessChecks.SOURCE)
+            : Long.MAX_VALUE;
+    var host =
+        new Claim.Host(source, context.caller().accessor(), source.equals(written.address()));
     CompletableFuture<Outcome> proposal =
         context
             .proposer()
             .propose(
-                command(context.capability(VirtualNode.class).datacenter(), probeLimit),
+                command(
+                    context.capability(VirtualNode.class).datacenter(), defined, probeLimit, host),
                 context.caller().id(),
                 CommandProposer.NO_AUTHOR,
                 access.owners());
@@ -196,14 +244,30 @@ public record AgentlessRegistration(
         .observe(state, AgentlessNode.NAME, service, proposal);
   }
 
-  private AgentlessCommand command(String datacenter, long probeLimitBytes) {
+  /// From [StateVersion#AGENTLESS_CLAIMS] on, applying the command decides about an instance, so
+  /// that concurrent registrations cannot both succeed.
+  private void requireOwnId(Snapshot state, Context context) {
+    if (service.isEmpty()) {
+      InstanceHolders.requireAgentless(
+          state, serviceId(), registrant.id(), InstanceHolders.sender(context, source), false);
+    } else if (state.version() < StateVersion.AGENTLESS_CLAIMS) {
+      Claim.obstacle(state, service.get(), registrant)
+          .ifPresent(first -> {
+            throw InstanceHolders.taken(first.id(), first.address());
+          });
+    }
+  }
+
+  private AgentlessCommand command(
+      String datacenter, List<Definition> defined, long probeLimitBytes, Claim.Host host) {
     return new AgentlessCommand.Register(
         datacenter,
         service.map(RegistrationValidator::withValidWeights),
-        checks,
+        defined,
         replacesChecks,
         probeLimitBytes,
-        service.isPresent() ? registrant : Registrant.UNKNOWN);
+        service.isPresent() ? registrant : Registrant.UNKNOWN,
+        host);
   }
 
   static void requireDone(Outcome outcome) {
@@ -212,6 +276,9 @@ public record AgentlessRegistration(
     }
     if (outcome instanceof AgentlessOutcome.Replaced(String id)) {
       throw InstanceHolders.replaced(id);
+    }
+    if (outcome instanceof AgentlessOutcome.Taken(String id, String address)) {
+      throw InstanceHolders.taken(id, address);
     }
     if (outcome instanceof AgentlessOutcome.TooManyProbes) {
       throw new ApiException(

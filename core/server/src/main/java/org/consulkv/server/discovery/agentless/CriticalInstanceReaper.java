@@ -25,6 +25,7 @@ import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.AgentlessOutcome;
 import org.consulkv.state.agentless.CheckFailure;
+import org.consulkv.state.agentless.ImplicitCheck;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
@@ -79,7 +80,7 @@ public final class CriticalInstanceReaper {
 
   /// Applies the configuration, at the start and after a reload.
   ///
-  /// @param limit for checks that name none; zero to keep their instances
+  /// @param limit for TTL checks that name none; zero to keep their instances
   public void configure(Duration limit) {
     defaultLimit = limit;
   }
@@ -200,11 +201,13 @@ public final class CriticalInstanceReaper {
     }
 
     private Duration limitOf(Check check) {
-      return snapshot
-          .first(AgentlessCheck.ID, check.id(), WatchSet.NONE)
-          .map(row -> row.definition().deregisterAfter())
-          .filter(Duration::isPositive)
-          .orElse(defaultLimit);
+      AgentlessCheck.Definition definition =
+          snapshot.first(AgentlessCheck.ID, check.id(), WatchSet.NONE).orElseThrow().definition();
+      // Only a program that sends heartbeats learns of its removal, and registers again.
+      boolean canReturn = !definition.isProbed() && !ImplicitCheck.hasId(definition.id());
+      return definition.deregisterAfter().isZero() && canReturn
+          ? defaultLimit
+          : definition.deregisterAfter();
     }
 
     Duration pause() {

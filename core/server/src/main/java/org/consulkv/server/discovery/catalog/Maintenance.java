@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.server.discovery.conflict.InstanceHolders;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -82,8 +83,15 @@ public final class Maintenance {
   /// the token that registered the service has expired.
   ///
   /// @param serviceId empty for the node itself
-  public record Switch(String node, String serviceId, boolean enable, String reason)
+  public record Switch(
+      String node, String serviceId, boolean enable, String reason, long registrant, String source)
       implements RetryableAction.WithoutResult {
+
+    /// A change by an operator, who need not be the process or the host of an agentless instance.
+    public Switch(String node, String serviceId, boolean enable, String reason) {
+      this(node, serviceId, enable, reason, 0, "");
+    }
+
     @Override
     public boolean hasPriority(Context context) {
       return enable;
@@ -152,6 +160,11 @@ public final class Maintenance {
                               + Quoting.go(node)
                               + " has no instance "
                               + Quoting.go(serviceId)));
+      if (service != null && AgentlessNode.is(state, node)) {
+        InstanceHolders.requireAgentless(
+            state, serviceId, registrant, InstanceHolders.sender(context, source), false);
+      }
+
       Check check = check(row.name(), service, reason);
       if (!CatalogQueries.isAgent(state, row)) {
         return write(context, check);

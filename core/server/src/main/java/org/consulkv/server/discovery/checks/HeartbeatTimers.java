@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.Clock;
-import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -315,7 +314,7 @@ final class HeartbeatTimers {
             .map(CheckResult::output)
             .orElse("");
     return new CheckResult(
-        deadline.id, Check.CRITICAL, ExpiredOutput.after(StatusHistory.shortened(last)));
+        deadline.id, Check.CRITICAL, deadline.check.expiredOutput(StatusHistory.shortened(last)));
   }
 
   /// The time until the next visit; zero if it is due, and empty if there is none.

@@ -2,6 +2,7 @@ package org.consulkv.server.discovery.checks;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateView;
@@ -35,6 +36,11 @@ public interface LeaderCheck {
 
   /// Called when the log has the expiry of its TTL.
   void expired(ServerObserver observer);
+
+  /// Returns the output for the expiry of its TTL.
+  default String expiredOutput(String lastOutput) {
+    return ExpiredOutput.after(lastOutput);
+  }
 
   /// Whether the state lacks this result.
   default boolean isChangedBy(CheckResult result, StateView state) {

@@ -3,6 +3,11 @@ package org.consulkv.server.discovery.conflict;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.state.StateView;
+import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.CheckFailure;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.catalog.InstanceHolder;
 
 /// The errors for a process that is not the [InstanceHolder], for local and agentless instances.
@@ -20,6 +25,65 @@ public final class InstanceHolders {
           ErrorKind.NOT_FOUND,
           "an earlier process has the service ID " + Quoting.go(serviceId) + "; register again");
     }
+  }
+
+  /// Refuses a change of an agentless instance by another process or host than its own.
+  ///
+  /// @param keepsAlive whether it is a heartbeat that is not critical. That is refused only on
+  ///   certain evidence, because a mistake would take a living instance out of discovery
+  /// @throws ApiException of the kind `NOT_FOUND` if the sender could register the ID now
+  public static void requireAgentless(
+      StateView state, String serviceId, long registrant, Claim.Host sender, boolean keepsAlive) {
+    if (registrant != 0) {
+      InstanceHolder holder = AgentlessCheck.holderOf(state, serviceId);
+      require(holder, registrant, serviceId);
+      if (holder.is(registrant)) {
+        return;
+      }
+    }
+
+    Claim.Rivalry rivalry = Claim.of(state, serviceId).rivalryOf(sender);
+    if (rivalry == Claim.Rivalry.NONE || (keepsAlive && rivalry == Claim.Rivalry.LIKELY)) {
+      return;
+    }
+
+    String problem = "another host has the service ID " + Quoting.go(serviceId);
+    if (keepsAlive && hasFailed(state, serviceId)) {
+      throw new ApiException(ErrorKind.NOT_FOUND, problem + ", and has failed; register again");
+    }
+    throw new ApiException(
+        ErrorKind.CONFLICT,
+        problem
+            + ", so nothing was changed; give each instance an ID of its own. To remove that host's"
+            + " instance, use /v1/catalog/deregister");
+  }
+
+  private static boolean hasFailed(StateView state, String serviceId) {
+    return AgentlessCheck.ofInstance(state, serviceId)
+        .flatMap(check -> check.row(state).stream())
+        .anyMatch(check -> CheckFailure.of(state, check).isPresent());
+  }
+
+  /// Returns the sender of a request about an agentless instance that exists.
+  ///
+  /// @param source the IP address from which it came; empty if that is unknown
+  public static Claim.Host sender(Context context, String source) {
+    return source.isEmpty()
+        ? Claim.Host.UNKNOWN
+        : new Claim.Host(source, context.caller().accessor(), false);
+  }
+
+  /// The error for a registration that would replace a passing instance of another host.
+  public static ApiException taken(String serviceId, String address) {
+    return new ApiException(
+        ErrorKind.CONFLICT,
+        "the service ID "
+            + Quoting.go(serviceId)
+            + " belongs to a passing instance at "
+            + Quoting.go(address)
+            + "; give each instance an ID of its own. To replace that one, use \"consul services"
+            + " register -takeover\", or the header \"X-Consul-Registrant: MICROSECONDS;"
+            + " takeover\"");
   }
 
   public static ApiException replaced(String serviceId) {

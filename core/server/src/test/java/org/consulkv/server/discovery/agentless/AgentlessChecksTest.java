@@ -254,8 +254,12 @@ class AgentlessChecksTest {
 
   @Test
   void anInstanceAtAnotherAddressDoesNotInheritTheStatus() {
-    web.start("a", ZERO);
-    web.register(AgentlessServer.ttl("a", ZERO), "10.0.0.2");
+    var process = new Registrant(1, false);
+    web.register(AgentlessServer.ttl("a", ZERO), "10.0.0.1", process);
+    web.send("a", Beat.of(PASSING, ""));
+
+    web.register(AgentlessServer.ttl("a", ZERO), "10.0.0.2", process);
+
     assertThat(web.status("a")).contains(CRITICAL);
   }
 

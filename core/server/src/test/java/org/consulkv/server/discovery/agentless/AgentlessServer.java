@@ -30,7 +30,11 @@ final class AgentlessServer {
   }
 
   static AgentlessCheck.Definition probe(String id) {
-    return check(id, "tcp", Duration.ZERO, Duration.ZERO);
+    return probe(id, Duration.ZERO);
+  }
+
+  static AgentlessCheck.Definition probe(String id, Duration deregisterAfter) {
+    return check(id, "tcp", Duration.ZERO, deregisterAfter);
   }
 
   private static AgentlessCheck.Definition check(
@@ -44,12 +48,16 @@ final class AgentlessServer {
   }
 
   void register(AgentlessCheck.Definition check, String address) {
+    register(check, address, Registrant.UNKNOWN);
+  }
+
+  void register(AgentlessCheck.Definition check, String address, Registrant registrant) {
     node.run(
             new AgentlessRegistration(
                 Optional.of(instance(check.serviceId(), address)),
                 List.of(check),
                 false,
-                Registrant.UNKNOWN,
+                registrant,
                 Duration.ZERO))
         .join();
   }

@@ -97,8 +97,19 @@ class CriticalInstanceReaperTest {
 
   @Test
   void registeringAgainRestartsTheTimeOfAProbe() {
+    web.register(AgentlessServer.probe("a", LIMIT), "10.0.0.1");
+    assertRegisteringAgainRestartsTheTime(AgentlessServer.probe("a", LIMIT));
+  }
+
+  @Test
+  void theDefaultKeepsAProbedInstanceSoThatItCanRecover() {
+    node.server.configureAgentlessRemoval(LIMIT);
     web.register(AgentlessServer.probe("a"), "10.0.0.1");
-    assertRegisteringAgainRestartsTheTime(AgentlessServer.probe("a"));
+    web.report("a", CRITICAL);
+
+    node.time.advance(ofMinutes(10));
+
+    assertThat(web.status("a")).contains(CRITICAL);
   }
 
   private void assertRegisteringAgainRestartsTheTime(AgentlessCheck.Definition check) {
@@ -130,8 +141,8 @@ class CriticalInstanceReaperTest {
 
   @Test
   void keepsAProbeThatHasNoResultYet() {
-    node.server.configureAgentlessRemoval(LIMIT);
-    web.register(AgentlessServer.probe("a"), "10.0.0.1");
+    web.register(AgentlessServer.probe("a", LIMIT), "10.0.0.1");
+
     node.time.advance(ofMinutes(10));
     assertThat(web.status("a")).contains(CRITICAL);
   }

@@ -19,6 +19,7 @@ import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckFailure;
+import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Registrant;
@@ -126,7 +127,7 @@ class CommandCostTest {
   private static List<Command> endingCheck(String id) {
     return List.of(
         registration(id, List.of()),
-        new AgentlessCommand.Deregister(id, "web", 0),
+        new AgentlessCommand.Deregister(id, "web", 0, Claim.Host.UNKNOWN),
         new AgentlessCommand.RemoveFailed(List.of(new CheckFailure(id, 0, 0))),
         new CatalogCommand.Deregister(AgentlessNode.NAME, id, ""),
         new CatalogCommand.Deregister(AgentlessNode.NAME, "", id),
