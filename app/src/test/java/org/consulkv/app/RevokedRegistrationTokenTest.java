@@ -1,5 +1,8 @@
 package org.consulkv.app;
 
+import org.consulkv.testkit.machine.FreePort;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -185,6 +188,54 @@ class RevokedRegistrationTokenTest {
     assertThat(instance.check().path("Output").asText()).contains("refused");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aProbeThatRecoversIsListedAgain(boolean onServer) throws IOException {
+    int port = FreePort.next();
+    Instance instance;
+    try (var _ = listen(port)) {
+      instance = probed(onServer ? server : client, port);
+      delete(instance.registration);
+    }
+    instance.await(false);
+
+    try (var _ = listen(port)) {
+      instance.await(true);
+    }
+  }
+
+  @Test
+  void aProbeThatRecoversDuringARestartOfItsAgentIsListedAgain(@TempDir Path data)
+      throws IOException {
+    int port = FreePort.next();
+    String settings =
+        clientSettings("restarted", nodeToken("restarted"))
+            + "bind_addr = \"127.0.0.1\" data_dir = \"%s\"".formatted(data);
+    Instance instance;
+    try (var agent = new TestAgent(false, settings)) {
+      Await.until(() -> read("health/node/restarted").toString().contains("serfHealth"));
+      try (var _ = listen(port)) {
+        instance = probed(agent, port);
+        delete(instance.registration);
+      }
+      instance.await(false);
+      agent.terminate();
+    }
+
+    try (var _ = listen(port);
+        var _ = new TestAgent(false, settings)) {
+      instance.await(true);
+    }
+  }
+
+  private Instance probed(TestAgent agent, int port) {
+    return new Instance(agent, "'TCP':'127.0.0.1:%d','Interval':'1s'".formatted(port));
+  }
+
+  private static ServerSocket listen(int port) throws IOException {
+    return new ServerSocket(port, 1000, InetAddress.getLoopbackAddress());
+  }
+
   /// The client agent still has the permissions of the deleted token in its cache.
   @Test
   void warnsUntilAValidTokenSendsAHeartbeat() throws IOException {
@@ -221,7 +272,7 @@ class RevokedRegistrationTokenTest {
   }
 
   @Test
-  void maintenanceThatCannotBeWrittenFailsTheOtherChecksUntilItEnds() {
+  void maintenanceWithARefusedTokenLastsUntilItIsEnded() {
     Instance instance = withTtl(client);
     JsonNode newer = instance.token();
     delete(instance.registration);
@@ -239,14 +290,16 @@ class RevokedRegistrationTokenTest {
   }
 
   @Test
-  void maintenanceThatCannotBeWrittenRemovesAnInstanceWithoutChecks() {
+  void anInstanceWithoutChecksReturnsFromMaintenanceWithARefusedToken() {
     var instance = new Instance(client, "");
     delete(instance.registration);
 
-    String maintenance = "agent/service/maintenance/" + instance.name + "?enable=true";
-    put(client, secret(instance.registration), maintenance, "");
-
+    String maintenance = "agent/service/maintenance/" + instance.name + "?enable=";
+    put(client, secret(instance.registration), maintenance + "true", "");
     instance.await(false);
+
+    put(client, ROOT, maintenance + "false", "");
+    instance.await(true);
   }
 
   @Test

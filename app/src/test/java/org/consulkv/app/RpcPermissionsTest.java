@@ -116,7 +116,8 @@ class RpcPermissionsTest {
     String failing =
         """
         {"Node": "n", "SkipNodeUpdate": true, "Service": {"Service": "failing"},
-         "Check": {"Name": "failing", "ServiceID": "failing"}}
+         "Checks": [{"Name": "failing", "ServiceID": "failing"},
+                    {"Name": "recovering", "Status": "passing"}]}
         """;
     assertThat(secured.agent.put("/v1/catalog/register?token=root", failing)).startsWith("200");
     Await.until(() -> send("api", http(SecuredServer.MANAGEMENT)).contains("protected"));

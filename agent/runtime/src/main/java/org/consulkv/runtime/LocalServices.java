@@ -285,6 +285,11 @@ final class LocalServices implements AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Void> recover(Check check) {
+      return catalog.recover(check);
+    }
+
+    @Override
     public CompletableFuture<Void> fail(Check check) {
       return catalog.fail(check);
     }

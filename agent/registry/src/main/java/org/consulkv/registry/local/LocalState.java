@@ -616,6 +616,24 @@ public final class LocalState implements CheckListener {
         && (definition == null || definition.ttl().isPositive() || withResult.contains(check.id()));
   }
 
+  /// Whether the agent's token may write the status of a check that is not critical. The status
+  /// must be the result of a probe, because a heartbeat has a token of its own. And the catalog must
+  /// have the instance's address, and the failures of its other checks.
+  public synchronized boolean mayRecover(String checkId) {
+    LocalCheck check = checks.get(checkId);
+    CheckDefinition definition = check == null ? null : check.definition();
+    return definition != null
+        && !definition.ttl().isPositive()
+        && withResult.contains(checkId)
+        && outdatedName(definition.serviceId()).isEmpty()
+        && checksOf(definition.serviceId()).stream().noneMatch(this::hasUnreportedFailure);
+  }
+
+  private boolean hasUnreportedFailure(LocalCheck check) {
+    var item = new OfCheck(check.id());
+    return hasFailed(check) && unsynced.version(item) != null && !unsynced.isWithdrawn(item);
+  }
+
   /// Records that the catalog lacks a failed check of a service; see [UnlistedFailures].
   ///
   /// @return the other checks of the service, as critical; empty if the check has not failed, or

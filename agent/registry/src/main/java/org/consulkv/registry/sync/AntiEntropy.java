@@ -126,6 +126,10 @@ public final class AntiEntropy implements AutoCloseable {
     /// Sets a check to critical, with the given output and the agent's own token. Fails with the
     /// kind `NOT_FOUND` if the catalog lacks it.
     CompletableFuture<Void> fail(Check check);
+
+    /// Sets only the status of a check that passes or warns, with the agent's own token. Fails
+    /// unless the catalog has had such a status for it.
+    CompletableFuture<Void> recover(Check check);
   }
 
   private AntiEntropy(

@@ -34,15 +34,17 @@ import org.slf4j.LoggerFactory;
 ///
 /// - A **check**, with its own token and then with that of its last heartbeat.
 /// - A **failed check** that neither may write is set to critical with the agent's token. If the
-///   catalog lacks it, the agent registers a check of the node with its token. For a check of a
-///   service it sets another check of that service to critical, or else removes the instance.
+///   catalog lacks it, the agent adds maintenance mode or a check of the node with its token. For
+///   another check it sets a second one of that service to critical, or else removes the instance.
+/// - A **check that passes or warns** gets only its status with the agent's token; see
+///   [LocalState#mayRecover].
 /// - A **service** whose entry has a former name, address or port is removed with the agent's
 ///   token.
 /// - A **removal**, for which the agent's token was refused, with the token of the registration and
 ///   then with that of the caller who has removed the item.
 ///
-/// Invariant: the agent's token only takes instances out of discovery, which `node:write` permits
-/// anyway. Whatever lists an instance needs a token of the service.
+/// Invariant: the agent's token only takes instances out of discovery, and puts back those that the
+/// catalog has listed before. Whatever is new needs a token of the service.
 ///
 /// Threading: immutable. One step makes one call at a time.
 record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
@@ -93,13 +95,22 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
             .filter(token -> refused.covers().size() > 1 || !token.equals(refused.token()))
             .toList();
     return withAny(tokens, alone(write.check()))
-        .thenCompose(written ->
-            written || !write.hasFailed()
-                ? completedFuture(written)
-                : reportFailure(write.check()));
+        .thenCompose(written -> written ? completedFuture(true) : reportStatus(write));
   }
 
-  /// The check still counts as refused afterwards, because no token could write its recovery.
+  /// The check still counts as refused afterwards, because its token needs to be replaced.
+  private CompletableFuture<Boolean> reportStatus(CheckWrite write) {
+    Check check = write.check();
+    if (write.hasFailed()) {
+      return reportFailure(check);
+    }
+    return check.status().equals(Check.CRITICAL) || !state.mayRecover(check.id())
+        ? completedFuture(false)
+        : catalog.recover(check).thenApply(_ -> false).exceptionally(error -> {
+ logRetry(check, error);
+ return false; });
+  }
+
   private CompletableFuture<Boolean> reportFailure(Check check) {
     return accepted(() -> failOrElse(check, () -> reportUnlisted(check))).thenApply(_ -> false);
   }
@@ -129,16 +140,21 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
       Check check, Supplier<CompletableFuture<Void>> ifMissing) {
     return catalog
         .fail(check)
+        .thenRun(() -> state.markWithdrawn(new OfCheck(check.id())))
         .exceptionallyCompose(error -> {
           if (isKind(error, ErrorKind.NOT_FOUND)) {
             return ifMissing.get();
           }
-          LOG.atDebug()
-              .addKeyValue("check", check.id())
-              .addKeyValue("error", AsyncErrors.cause(error).getMessage())
-              .log("failed to set the check to critical with the agent token, will retry");
+          logRetry(check, error);
           return completedFuture(null);
         });
+  }
+
+  private static void logRetry(Check check, Throwable error) {
+    LOG.atDebug()
+        .addKeyValue("check", check.id())
+        .addKeyValue("error", AsyncErrors.cause(error).getMessage())
+        .log("failed to set the status of the check with the agent token, will retry");
   }
 
   private CompletableFuture<Boolean> removeOutdated(String id) {

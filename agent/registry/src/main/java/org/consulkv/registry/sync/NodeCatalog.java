@@ -1,5 +1,6 @@
 package org.consulkv.registry.sync;
 
+import org.consulkv.server.discovery.catalog.RecoverCheck;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.consulkv.routing.router.RemoteOperation.Trait.IDEMPOTENT;
@@ -86,6 +87,11 @@ public record NodeCatalog(
               .auditedAs(_ -> "report")
               .with(TRUSTS_SERVERS)
               .shortResult(),
+          RemoteOperation.action(CatalogCalls.RECOVER)
+              .accepting(MAX_FAILURE_BYTES)
+              .auditedAs(_ -> "report")
+              .with(TRUSTS_SERVERS)
+              .shortResult(),
           RemoteOperation.action(CatalogCalls.COORDINATE)
               .accepting(MAX_COORDINATE_BYTES)
               .with(UNAUDITED, IDEMPOTENT)
@@ -156,6 +162,11 @@ public record NodeCatalog(
   @Override
   public CompletableFuture<Void> fail(Check check) {
     return writer.write(FailCheck.of(check), CallOptions.of(token.get()).withoutHolding());
+  }
+
+  @Override
+  public CompletableFuture<Void> recover(Check check) {
+    return writer.write(RecoverCheck.of(check), CallOptions.of(token.get()).withoutHolding());
   }
 
   private static CounterMetric blocked(CatalogCommand command) {

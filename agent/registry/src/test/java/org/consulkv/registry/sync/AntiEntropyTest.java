@@ -178,6 +178,11 @@ class AntiEntropyTest {
     }
 
     @Override
+    public CompletableFuture<Void> recover(Check check) {
+      return catalog.recover(check);
+    }
+
+    @Override
     public CompletableFuture<Void> fail(Check check) {
       return lacksFailCheck
           ? CompletableFuture.failedFuture(new ApiException(ErrorKind.NO_LEADER, "unknown method"))
@@ -432,5 +437,45 @@ class AntiEntropyTest {
     agent.log.failWith(null);
     agent.time.advance(ofSeconds(31));
     assertThat(agent.catalogIds()).containsExactly("web");
+  }
+
+  /// Registers an instance whose probe has this status, and then refuses its token.
+  private static SimulatedAgent withRefusedProbe(CheckStatus status) {
+    var denied = new SimulatedAgent();
+    var catalog = new LimitedCatalog(denied.catalog);
+    denied.started(Runnable::run, catalog);
+    denied.service("{\"Name\":\"web\",\"Check\":{\"TCP\":\"127.0.0.1:1\",\"Interval\":\"9h\"}}");
+    denied.runners.stop("service:web");
+    denied.result("service:web", status, "first");
+    denied.time.advance(ofSeconds(5));
+    catalog.denies = true;
+    return denied;
+  }
+
+  @Test
+  void followsEveryStatusOfAProbeWhoseTokenIsRefused() {
+    SimulatedAgent denied = withRefusedProbe(CheckStatus.PASSING);
+
+    for (CheckStatus status :
+        List.of(CheckStatus.CRITICAL, CheckStatus.PASSING, CheckStatus.WARNING, CheckStatus.PASSING)) {
+      denied.result("service:web", status, "new output");
+      denied.time.advance(ofSeconds(5));
+      assertThat(denied.catalogCheck("service:web").status()).isEqualTo(status.text());
+    }
+
+    assertThat(denied.catalogCheck("service:web").output()).doesNotContain("new output");
+    long index = denied.store.snapshot().index();
+    denied.time.advance(ofMinutes(10));
+    assertThat(denied.store.snapshot().index()).as("retries write nothing").isEqualTo(index);
+  }
+
+  @Test
+  void doesNotListAnInstanceThatNeverPassedWithAValidToken() {
+    SimulatedAgent denied = withRefusedProbe(CheckStatus.CRITICAL);
+
+    denied.result("service:web", CheckStatus.PASSING, "");
+    denied.time.advance(ofMinutes(10));
+
+    assertThat(denied.catalogCheck("service:web").status()).isEqualTo("critical");
   }
 }

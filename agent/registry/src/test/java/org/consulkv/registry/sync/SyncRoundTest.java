@@ -144,6 +144,11 @@ class SyncRoundTest {
     }
 
     @Override
+    public CompletableFuture<Void> recover(Check check) {
+      return answer;
+    }
+
+    @Override
     public CompletableFuture<Void> fail(Check check) {
       return answer;
     }

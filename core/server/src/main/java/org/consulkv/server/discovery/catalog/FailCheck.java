@@ -25,22 +25,22 @@ import org.consulkv.state.txn.TxnOutcome;
 /// with its own token when the token of the registration is refused. `node:write` is sufficient,
 /// because that permission may already remove every service and check of the node.
 ///
-/// The command is a check-and-set of the stored row, so it can neither bring back a removed check
-/// nor undo a concurrent change. Fails with the kind `NOT_FOUND` if there is no such check.
+/// The only check that it adds is that for the maintenance mode of an existing instance, with the
+/// output as its reason. The agent's token can remove that again. For any other missing check, it
+/// fails with the kind `NOT_FOUND`.
 ///
 /// @param service the name of the service that the check must belong to; empty for the node
 public record FailCheck(String node, String checkId, String service, String output)
     implements Action<Void> {
   private static final int MAX_OUTPUT_CHARS = 8_192;
-  private static final int MAX_ATTEMPTS = 4;
 
-  /// Creates the operation for a check, with the start of its output.
+  /// Creates the operation for a check, with the start of its output or reason.
   public static FailCheck of(Check check) {
     return new FailCheck(
         check.node(),
         check.id(),
         check.serviceName(),
-        Quoting.abbreviate(check.output(), MAX_OUTPUT_CHARS - "...".length()));
+        Quoting.abbreviate(Check.isMaintenance(check.id()) ? check.notes() : check.output(), MAX_OUTPUT_CHARS - "...".length()));
   }
 
   @Override
@@ -75,36 +75,33 @@ public record FailCheck(String node, String checkId, String service, String outp
 
   @Override
   public CompletableFuture<Void> run(Context context) {
-    return propose(context, MAX_ATTEMPTS);
-  }
-
-  private CompletableFuture<Void> propose(Context context, int attempts) {
-    Check stored =
-        find(context.store().snapshot())
-            .orElseThrow(
-                () -> new ApiException(ErrorKind.NOT_FOUND, "the catalog has no such check"));
-    Check failed = stored.withResult(Check.CRITICAL, output);
-    if (failed.equals(stored)) {
-      return CompletableFuture.completedFuture(null);
+    var check = new ReportedCheck(node, checkId, service);
+    if (!Check.isMaintenance(checkId)) {
+      return check.update(context, (_, stored) -> stored.withResult(Check.CRITICAL, output));
     }
-    if (attempts == 0) {
-      throw ApiException.refused("nothing was changed: other requests keep changing the check");
-    }
-    var command = new TxnCommand(List.of(new TxnOp.CheckOp(CatalogVerb.CAS, failed)));
-    return context
-        .proposer()
-        .automatic()
-        .propose(command, context.caller().id())
-        .thenCompose(outcome ->
-            outcome instanceof TxnOutcome.Committed
+    Snapshot state = context.store().snapshot();
+    return missingMaintenance(state)
+        .map(added -> ReportedCheck.compareAndSet(context, added))
+        .orElseGet(() -> CompletableFuture.completedFuture(false))
+        .thenCompose(isAdded ->
+            isAdded
                 ? CompletableFuture.completedFuture(null)
-                : propose(context, attempts - 1));
+                : check.update(
+                    context, (_, stored) -> stored.withResult(Check.CRITICAL, stored.output())));
   }
 
-  private Optional<Check> find(Snapshot state) {
-    String owner = Ownership.of(state, Ownership.Kind.CHECK, node, checkId).owner();
-    return owner != null && FoldedName.same(owner, service)
-        ? state.first(CatalogTables.CHECK_ID, new NodeScopedId(node, checkId), WatchSet.NONE)
-        : Optional.empty();
+  /// Returns the maintenance check that the id names, if only its instance exists.
+  private Optional<Check> missingMaintenance(Snapshot state) {
+    if (!checkId.startsWith(Check.SERVICE_MAINTENANCE)
+        || state
+            .first(CatalogTables.CHECK_ID, new NodeScopedId(node, checkId), WatchSet.NONE)
+            .isPresent()) {
+      return Optional.empty();
+    }
+    var instance = new NodeScopedId(node, checkId.substring(Check.SERVICE_MAINTENANCE.length()));
+    return state
+        .first(CatalogTables.SERVICE_ID, instance, WatchSet.NONE)
+        .filter(found -> FoldedName.same(found.name(), service))
+        .map(found -> Maintenance.check(found.node(), found, output));
   }
 }

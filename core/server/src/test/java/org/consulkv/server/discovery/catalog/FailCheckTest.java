@@ -1,5 +1,6 @@
 package org.consulkv.server.discovery.catalog;
 
+import org.consulkv.server.engine.operation.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,7 @@ class FailCheckTest {
         .join();
   }
 
-  private void run(FailCheck operation, String writableNode) {
+  private void run(Action<Void> operation, String writableNode) {
     var rules =
         Authorizer.of(List.of(new Rule(Resource.NODE, writableNode, false, Access.WRITE)), false);
     var caller = Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE);
@@ -114,5 +115,34 @@ class FailCheckTest {
     run(FailCheck.of(stored().withResult(Check.CRITICAL, "x".repeat(100_000))), "n");
 
     assertThat(stored().output()).hasSize(8_192);
+  }
+
+  @Test
+  void addsTheMaintenanceOfAnInstanceOfTheNamedService() {
+    var id = new NodeScopedId("n", Check.SERVICE_MAINTENANCE + "s");
+    assertThatThrownBy(() -> run(new FailCheck("n", id.id(), "db", ""), "n"))
+        .hasMessageContaining("no such check");
+
+    run(new FailCheck("n", id.id(), "web", "deploying"), "n");
+
+    assertThat(server.store.snapshot().first(CatalogTables.CHECK_ID, id, WatchSet.NONE))
+        .hasValueSatisfying(check -> assertThat(check.notes()).isEqualTo("deploying"));
+    assertThatThrownBy(() -> run(new RecoverCheck("n", id.id(), "web", false), "n"))
+        .hasMessageContaining("cannot be set");
+  }
+
+  @Test
+  void isTakenBackOnlyForItsNodeAndService() {
+    Check before = stored();
+    run(new FailCheck("n", "c", "web", "down"), "n");
+    assertThatThrownBy(() -> run(new RecoverCheck("n", "c", "web", false), "other"))
+        .hasMessageContaining("Permission denied");
+    assertThatThrownBy(() -> run(new RecoverCheck("n", "c", "", false), "n"))
+        .hasMessageContaining("no such check");
+
+    run(new RecoverCheck("n", "c", "web", false), "n");
+
+    assertThat(stored().withIndexes(before.createIndex(), before.modifyIndex()))
+        .isEqualTo(before.withResult(Check.PASSING, RecoverCheck.OUTPUT));
   }
 }

@@ -1,0 +1,92 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.txn.CatalogVerb;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.state.catalog.CheckHistory;
+
+/// Sets an existing check to passing or warning, and so takes back a [FailCheck]. `node:write` is
+/// sufficient, because that permission may already remove the check.
+///
+/// It publishes nothing new. The output is a fixed text, and the check of a service must have been
+/// passing or warning before, so an instance that was never listed stays so. The evidence is the
+/// check's history, which outlasts restarts of the agent and changes of the leader.
+///
+/// @param service the name of the service that the check must belong to; empty for the node
+public record RecoverCheck(String node, String checkId, String service, boolean isWarning)
+    implements Action<Void> {
+  static final String OUTPUT =
+      "The agent reports only the status, because the token of the registration is refused."
+          + " Register again with a valid token.";
+
+  public static RecoverCheck of(Check check) {
+    return new RecoverCheck(
+        check.node(), check.id(), check.serviceName(), check.status().equals(Check.WARNING));
+  }
+
+  @Override
+  public void validate() {
+    if (Check.isMaintenance(checkId) || FoldedName.same(checkId, Check.SERF_HEALTH)) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "The status of this check cannot be set");
+    }
+  }
+
+  /// As for [CatalogWrites.Change#isEssential].
+  @Override
+  public boolean isEssential(Context context) {
+    return true;
+  }
+
+  @Override
+  public Permission permission(Context context) {
+    return AgentPermissions.toWriteNode(node);
+  }
+
+  @Override
+  public List<String> resources() {
+    return List.of("node:" + node, "check:" + checkId);
+  }
+
+  @Override
+  public boolean needsCurrentState(Context context) {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> run(Context context) {
+    return new ReportedCheck(node, checkId, service).update(context, this::recovered);
+  }
+
+  private Check recovered(Snapshot state, Check stored) {
+    String status = isWarning ? Check.WARNING : Check.PASSING;
+    if (stored.status().equals(status)) {
+      return stored;
+    }
+    if (!service.isEmpty() && !wasListed(state, stored)) {
+      throw ApiException.refused("nothing was changed: the check has never passed");
+    }
+    return stored.withResult(status, OUTPUT);
+  }
+
+  private static boolean wasListed(Snapshot state, Check check) {
+    return CheckHistory.of(state, check).changes().stream()
+        .anyMatch(it -> it.status().equals(Check.PASSING) || it.status().equals(Check.WARNING));
+  }
+}

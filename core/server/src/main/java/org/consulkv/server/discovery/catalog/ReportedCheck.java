@@ -1,0 +1,72 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.txn.CatalogVerb;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
+import java.util.function.BiFunction;
+
+/// A check whose status an agent reports with its own token; see [FailCheck] and [RecoverCheck].
+///
+/// @param service the name of the service that the check must belong to; empty for the node
+record ReportedCheck(String node, String checkId, String service) {
+  private static final int MAX_ATTEMPTS = 4;
+
+  /// Changes the stored row with a check-and-set, so it can neither bring back a removed check nor
+  /// undo a concurrent change. Fails with the kind `NOT_FOUND` if there is no such check.
+  CompletableFuture<Void> update(Context context, BiFunction<Snapshot, Check, Check> change) {
+    return update(context, change, MAX_ATTEMPTS);
+  }
+
+  private CompletableFuture<Void> update(
+      Context context, BiFunction<Snapshot, Check, Check> change, int attempts) {
+    Snapshot state = context.store().snapshot();
+    Check stored =
+        find(state)
+            .orElseThrow(
+                () -> new ApiException(ErrorKind.NOT_FOUND, "the catalog has no such check"));
+    Check changed = change.apply(state, stored);
+    if (changed.equals(stored)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (attempts == 0) {
+      throw ApiException.refused("nothing was changed: other requests keep changing the check");
+    }
+    return compareAndSet(context, changed)
+        .thenCompose(isSet ->
+            isSet ? CompletableFuture.completedFuture(null) : update(context, change, attempts - 1));
+  }
+
+  /// Returns false if the stored check has another ModifyIndex, which is 0 for a missing one.
+  static CompletableFuture<Boolean> compareAndSet(Context context, Check check) {
+    var command = new TxnCommand(List.of(new TxnOp.CheckOp(CatalogVerb.CAS, check)));
+    return context
+        .proposer()
+        .automatic()
+        .propose(command, context.caller().id())
+        .thenApply(outcome -> outcome instanceof TxnOutcome.Committed);
+  }
+
+  private Optional<Check> find(Snapshot state) {
+    String owner = Ownership.of(state, Ownership.Kind.CHECK, node, checkId).owner();
+    return owner != null && FoldedName.same(owner, service)
+        ? state.first(CatalogTables.CHECK_ID, new NodeScopedId(node, checkId), WatchSet.NONE)
+        : Optional.empty();
+  }
+}
