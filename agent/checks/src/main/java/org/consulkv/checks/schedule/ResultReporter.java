@@ -78,7 +78,8 @@ public final class ResultReporter {
     }
     if (isFailing) {
       line = output.isEmpty() ? line : line.addKeyValue("output", LoggedOutput.of(output));
-      line.log("Check is now {}", result.status().text());
+      line.log(
+          result.status() == CheckStatus.WARNING ? "Check is now warning" : "Check is now critical");
     } else {
       line.addKeyValue("status", result.isStarting() ? "starting" : result.status().text())
           .log("Check status updated");

@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /// syslog and live streams. Loggers are named after Consul's modules, as `agent.server`, or after
 /// classes, which are shown as the module that they belong to.
 ///
+/// A stream gets only what [LogVisibility] shows to its reader.
+///
 /// Threading: thread-safe. Logging never waits for an output: each has a queue and a thread.
 public final class AgentLog implements LogControl, AutoCloseable {
   /// The module of a class, by the start of its name; the first match counts. Our other classes log
@@ -218,7 +220,12 @@ public final class AgentLog implements LogControl, AutoCloseable {
       }
       for (Stream stream : streams) {
         if (formatted.line.level().compareTo(stream.level) >= 0) {
-          stream.sink.offer(formatted.in(stream.json));
+          var reader = new LogVisibility(stream.sink.reader());
+          FormattedLine visible =
+              reader.showsAll()
+                  ? formatted
+                  : new FormattedLine(LogEventFormatter.visible(event, formatted.line, reader));
+          stream.sink.offer(visible.in(stream.json));
         }
       }
     }

@@ -1,5 +1,8 @@
 package org.consulkv.telemetry.log;
 
+import org.slf4j.helpers.MessageFormatter;
+import java.util.stream.Stream;
+import java.util.Objects;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
@@ -37,6 +40,33 @@ final class LogEventFormatter {
         event.getFormattedMessage(),
         details,
         trace);
+  }
+
+  /// Returns the line of an event without what the reader may not see.
+  ///
+  /// @param whole the result of [#line] for that event
+  static LogLine visible(ILoggingEvent event, LogLine whole, LogVisibility reader) {
+    List<KeyValuePair> pairs = Objects.requireNonNullElse(event.getKeyValuePairs(), List.of());
+    List<Map.Entry<String, String>> details = new ArrayList<>(whole.details());
+    for (int i = 0; i < details.size(); i++) {
+      if (i >= pairs.size() || !reader.shows(pairs.get(i), pairs)) {
+        details.set(i, Map.entry(details.get(i).getKey(), LogVisibility.HIDDEN));
+      }
+    }
+    return new LogLine(
+        whole.time(), whole.level(), whole.module(), visibleMessage(event, reader), details, "");
+  }
+
+  private static String visibleMessage(ILoggingEvent event, LogVisibility reader) {
+    if (!reader.shows(event.getMessage())) {
+      return LogVisibility.HIDDEN;
+    }
+    Object[] arguments = event.getArgumentArray();
+    return arguments == null
+        ? event.getMessage()
+        : MessageFormatter.basicArrayFormat(
+            event.getMessage(),
+            Stream.of(arguments).map(it -> reader.shows(it) ? it : LogVisibility.HIDDEN).toArray());
   }
 
   private static LogLevel level(Level level) {

@@ -1,5 +1,6 @@
 package org.consulkv.telemetry.log;
 
+import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.config.telemetry.LogLevel;
 
 /// Live streams of log lines, for `consul monitor`.
@@ -8,6 +9,9 @@ public interface LogStream {
   interface Sink {
     /// Receives one line with its line feed. Returns false if the line was dropped.
     boolean offer(String line);
+
+    /// The present permissions of the reader. Lines have nothing that these do not cover.
+    Authorizer reader();
   }
 
   /// Ends the stream. Repeated calls have no effect.

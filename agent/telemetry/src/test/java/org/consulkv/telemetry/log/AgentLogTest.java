@@ -1,5 +1,11 @@
 package org.consulkv.telemetry.log;
 
+import org.consulkv.server.engine.permission.Rule;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Access;
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,7 +62,7 @@ class AgentLogTest {
 
   @Test
   void streamsAtALevelOfTheStreamsOwn() {
-    try (LogStream.Subscription _ = log.subscribe(LogLevel.DEBUG, true, streamed::add)) {
+    try (LogStream.Subscription _ = log.subscribe(LogLevel.DEBUG, true, sink(Authorizer.UNRESTRICTED))) {
       LOG.debug("for the stream");
     }
     LOG.debug("for nobody");
@@ -82,6 +88,71 @@ class AgentLogTest {
     assertThat(written())
         .contains("agent: bug: error=why\njava.lang.IllegalStateException: why\n\tat ")
         .endsWith("agent: trouble: error=disk\n");
+  }
+
+  private LogStream.Sink sink(Authorizer permissions) {
+    return new LogStream.Sink() {
+      @Override
+      public boolean offer(String line) {
+        return streamed.add(line);
+      }
+
+      @Override
+      public Authorizer reader() {
+        return permissions;
+      }
+    };
+  }
+
+  /// Logs every kind of text, and returns what a reader of these resources gets.
+  private String streamedTo(boolean json, Access access, Resource... resources) {
+    List<Rule> rules =
+        Stream.of(resources).map(it -> new Rule(it, "", it.isNamed(), access)).toList();
+    streamed.clear();
+    try (var _ = log.subscribe(LogLevel.TRACE, json, sink(Authorizer.of(rules, false)))) {
+      LOG.atWarn()
+          .addKeyValue("check", "service:web")
+          .addKeyValue("output", "<body>")
+          .log("Check is now {}", "critical");
+      LOG.atWarn().addKeyValue("check", "key:<probed>").addKeyValue("output", "<reply>").log("k");
+      LOG.atInfo().addKeyValue("key", "<key>").addKeyValue("count", 7).log("key is failing");
+      LOG.atDebug().addKeyValue("url", "/v1/kv/<url>").addKeyValue("status", "200").log("request");
+      LOG.atDebug().addKeyValue("output", "<handler>").log("watch handler output");
+      LOG.atTrace().addKeyValue("never_seen_before", "<new>").log("a new line");
+      LOG.info("built from " + List.of("<message>"));
+      LOG.info("joined {}", List.of("<argument>"));
+      LOG.error("bug", new IllegalStateException("<error>"));
+    }
+    return String.join("", streamed);
+  }
+
+  private static List<String> revealed(String lines) {
+    return Pattern.compile("<(\\w+)>").matcher(lines).results().map(it -> it.group(1)).distinct().toList();
+  }
+
+  @Test
+  void aReaderOfOnlyTheAgentGetsEveryLineWithoutData() {
+    assertThat(streamedTo(true, Access.READ, Resource.AGENT))
+        .doesNotContain("service:web", "body", "<", "stacktrace");
+    assertThat(streamedTo(false, Access.READ, Resource.AGENT))
+        .doesNotContain("<")
+        .contains(
+            "Check is now critical: check=[hidden] output=[hidden]\n",
+            "key is failing: key=[hidden] count=7\n",
+            "status=200",
+            "joined [hidden]");
+    assertThat(streamed).hasSize(9);
+    assertThat(written()).contains("<body>", "<error>");
+  }
+
+  @Test
+  void eachDetailNeedsThePermissionsForItsKind() {
+    assertThat(revealed(streamedTo(false, Access.READ, Resource.KEY))).containsExactly("key");
+    assertThat(revealed(streamedTo(false, Access.READ, Resource.NODE, Resource.SERVICE)))
+        .containsExactly("body");
+    assertThat(revealed(streamedTo(false, Access.READ, Resource.values())))
+        .containsExactly("body", "probed", "reply", "key", "url");
+    assertThat(streamedTo(false, Access.WRITE, Resource.values())).doesNotContain("[hidden]");
   }
 
   private String written() {

@@ -1,5 +1,8 @@
 package org.consulkv.http.agent;
 
+import org.consulkv.server.engine.permission.Authorizer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.consulkv.config.telemetry.LogLevel;
@@ -30,8 +33,25 @@ public record MonitorRoute(LogStream logs) {
                 () -> ApiRequest.badRequest("Bad request: Unknown log level: " + requested));
     boolean json = request.query().has(Parameter.LOGJSON);
     ResponseStream answer = request.exchange().stream(request.reply(200));
-    LogStream.Subscription subscription =
-        logs.subscribe(level, json, line -> answer.offer(line.getBytes(UTF_8)));
-    EndlessResponse.start(request, answer, () -> {}, subscription::close);
+    var lines = new Lines(answer, new AtomicReference<>(request.caller().authorizer()));
+    LogStream.Subscription subscription = logs.subscribe(level, json, lines);
+    EndlessResponse.start(
+        request,
+        answer,
+        () -> lines.permissions.set(request.caller().authorizer()),
+        subscription::close);
+  }
+
+  private record Lines(ResponseStream answer, AtomicReference<Authorizer> permissions)
+      implements LogStream.Sink {
+    @Override
+    public boolean offer(String line) {
+      return answer.offer(line.getBytes(UTF_8));
+    }
+
+    @Override
+    public Authorizer reader() {
+      return Objects.requireNonNull(permissions.get());
+    }
   }
 }
