@@ -117,7 +117,7 @@ class RpcPermissionsTest {
         """
         {"Node": "n", "SkipNodeUpdate": true, "Service": {"Service": "failing"},
          "Checks": [{"Name": "failing", "ServiceID": "failing"},
-                    {"Name": "recovering", "Status": "passing"}]}
+                    {"Name": "recovering", "ServiceID": "failing", "Status": "passing"}]}
         """;
     assertThat(secured.agent.put("/v1/catalog/register?token=root", failing)).startsWith("200");
     Await.until(() -> send("api", http(SecuredServer.MANAGEMENT)).contains("protected"));

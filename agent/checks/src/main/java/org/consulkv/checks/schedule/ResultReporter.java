@@ -79,7 +79,9 @@ public final class ResultReporter {
     if (isFailing) {
       line = output.isEmpty() ? line : line.addKeyValue("output", LoggedOutput.of(output));
       line.log(
-          result.status() == CheckStatus.WARNING ? "Check is now warning" : "Check is now critical");
+          result.status() == CheckStatus.WARNING
+              ? "Check is now warning"
+              : "Check is now critical");
     } else {
       line.addKeyValue("status", result.isStarting() ? "starting" : result.status().text())
           .log("Check status updated");

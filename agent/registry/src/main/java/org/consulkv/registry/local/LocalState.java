@@ -617,8 +617,8 @@ public final class LocalState implements CheckListener {
   }
 
   /// Whether the agent's token may write the status of a check that is not critical. The status
-  /// must be the result of a probe, because a heartbeat has a token of its own. And the catalog must
-  /// have the instance's address, and the failures of its other checks.
+  /// must be the result of a probe, because a heartbeat has a token of its own. And the catalog
+  /// must have the instance's address, and the failures of its other checks.
   public synchronized boolean mayRecover(String checkId) {
     LocalCheck check = checks.get(checkId);
     CheckDefinition definition = check == null ? null : check.definition();

@@ -9,9 +9,9 @@ import org.consulkv.registry.local.CatalogItem.OfCheck;
 import org.consulkv.state.catalog.Check;
 
 /// The failed checks of services that the catalog lacks, and that no token may add. The usual case
-/// is a check that was added just after the token of the registration was deleted. The instance must leave
-/// discovery nevertheless, so its other checks are published as critical meanwhile. They keep their
-/// own status on this agent.
+/// is a check that was added just after the token of the registration was deleted. The instance
+/// must leave discovery nevertheless, so its other checks are published as critical meanwhile. They
+/// keep their own status on this agent.
 ///
 /// Threading: guarded by the lock of the local state.
 final class UnlistedFailures {

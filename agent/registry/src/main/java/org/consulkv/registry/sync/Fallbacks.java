@@ -106,9 +106,13 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
     }
     return check.status().equals(Check.CRITICAL) || !state.mayRecover(check.id())
         ? completedFuture(false)
-        : catalog.recover(check).thenApply(_ -> false).exceptionally(error -> {
- logRetry(check, error);
- return false; });
+        : catalog
+            .recover(check)
+            .thenApply(_ -> false)
+            .exceptionally(error -> {
+              logRetry(check, error);
+              return false;
+            });
   }
 
   private CompletableFuture<Boolean> reportFailure(Check check) {

@@ -1,6 +1,5 @@
 package org.consulkv.registry.sync;
 
-import org.consulkv.server.discovery.catalog.RecoverCheck;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.consulkv.routing.router.RemoteOperation.Trait.IDEMPOTENT;
@@ -27,6 +26,7 @@ import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.FailCheck;
 import org.consulkv.server.discovery.catalog.ProxyDefaultsRead;
+import org.consulkv.server.discovery.catalog.RecoverCheck;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.discovery.coordinate.CoordinateOperations;
 import org.consulkv.server.discovery.removal.RemovalOperations.Held;

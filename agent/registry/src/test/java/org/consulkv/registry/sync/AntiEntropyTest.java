@@ -457,7 +457,8 @@ class AntiEntropyTest {
     SimulatedAgent denied = withRefusedProbe(CheckStatus.PASSING);
 
     for (CheckStatus status :
-        List.of(CheckStatus.CRITICAL, CheckStatus.PASSING, CheckStatus.WARNING, CheckStatus.PASSING)) {
+        List.of(
+            CheckStatus.CRITICAL, CheckStatus.PASSING, CheckStatus.WARNING, CheckStatus.PASSING)) {
       denied.result("service:web", status, "new output");
       denied.time.advance(ofSeconds(5));
       assertThat(denied.catalogCheck("service:web").status()).isEqualTo(status.text());

@@ -1,8 +1,5 @@
 package org.consulkv.telemetry.log;
 
-import org.slf4j.helpers.MessageFormatter;
-import java.util.stream.Stream;
-import java.util.Objects;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
@@ -10,8 +7,11 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.consulkv.config.telemetry.LogLevel;
 import org.slf4j.event.KeyValuePair;
+import org.slf4j.helpers.MessageFormatter;
 
 /// Converts Logback's events to log lines.
 final class LogEventFormatter {

@@ -1,7 +1,7 @@
 package org.consulkv.telemetry.log;
 
-import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.config.telemetry.LogLevel;
+import org.consulkv.server.engine.permission.Authorizer;
 
 /// Live streams of log lines, for `consul monitor`.
 public interface LogStream {

@@ -14,8 +14,8 @@ import org.consulkv.server.engine.permission.Resource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
-/// Decides which parts of a log line a reader may see. Everything is hidden unless a rule here shows
-/// it, so a new line, or one of a library, cannot reveal anything.
+/// Decides which parts of a log line a reader may see. Everything is hidden unless a rule here
+/// shows it, so a new line, or one of a library, cannot reveal anything.
 ///
 /// - Text that is a constant of the program is shown: usually the message.
 /// - A detail about the agent itself is shown, and so is a number or a time.

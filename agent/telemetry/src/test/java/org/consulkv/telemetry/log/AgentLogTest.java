@@ -1,11 +1,5 @@
 package org.consulkv.telemetry.log;
 
-import org.consulkv.server.engine.permission.Rule;
-import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.server.engine.permission.Authorizer;
-import org.consulkv.server.engine.permission.Access;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,9 +8,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.ports.SystemClock;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.Rule;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +62,8 @@ class AgentLogTest {
 
   @Test
   void streamsAtALevelOfTheStreamsOwn() {
-    try (LogStream.Subscription _ = log.subscribe(LogLevel.DEBUG, true, sink(Authorizer.UNRESTRICTED))) {
+    try (LogStream.Subscription _ =
+        log.subscribe(LogLevel.DEBUG, true, sink(Authorizer.UNRESTRICTED))) {
       LOG.debug("for the stream");
     }
     LOG.debug("for nobody");
@@ -127,7 +128,12 @@ class AgentLogTest {
   }
 
   private static List<String> revealed(String lines) {
-    return Pattern.compile("<(\\w+)>").matcher(lines).results().map(it -> it.group(1)).distinct().toList();
+    return Pattern.compile("<(\\w+)>")
+        .matcher(lines)
+        .results()
+        .map(it -> it.group(1))
+        .distinct()
+        .toList();
   }
 
   @Test

@@ -1,10 +1,9 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.server.engine.permission.Authorizer;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
@@ -12,6 +11,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.telemetry.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.

@@ -72,7 +72,8 @@ public record OperationExample(
               action(ownNode, "", 1, Message.of(1, node, 3, origin()), 2, 1);
           case "catalog.fail-check" ->
               action(ownNode, "", 1, node, 2, "failing", 3, "failing", 4, "output");
-          case "catalog.recover-check" -> action(ownNode, "", 1, node, 2, "recovering");
+          case "catalog.recover-check" ->
+              action(ownNode, "", 1, node, 2, "recovering", 3, "failing");
           case "catalog.held" -> action("", "", 1, "web");
           case "catalog.datacenters" -> action("", "");
           case "catalog.instances" -> read(READ, ADDRESS, 1, "web", 3, node);

@@ -14,12 +14,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.txn.CatalogVerb;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
-import org.consulkv.state.txn.TxnOutcome;
 
 /// Sets an existing check to critical, with an output, and changes nothing else. An agent sends it
 /// with its own token when the token of the registration is refused. `node:write` is sufficient,
@@ -40,7 +35,9 @@ public record FailCheck(String node, String checkId, String service, String outp
         check.node(),
         check.id(),
         check.serviceName(),
-        Quoting.abbreviate(Check.isMaintenance(check.id()) ? check.notes() : check.output(), MAX_OUTPUT_CHARS - "...".length()));
+        Quoting.abbreviate(
+            Check.isMaintenance(check.id()) ? check.notes() : check.output(),
+            MAX_OUTPUT_CHARS - "...".length()));
   }
 
   @Override

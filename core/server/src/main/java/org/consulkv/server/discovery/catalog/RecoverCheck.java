@@ -1,25 +1,15 @@
 package org.consulkv.server.discovery.catalog;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.txn.CatalogVerb;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
-import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.state.catalog.CheckHistory;
 
 /// Sets an existing check to passing or warning, and so takes back a [FailCheck]. `node:write` is

@@ -3,13 +3,11 @@ package org.consulkv.server.discovery.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -20,7 +18,6 @@ import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
-import java.util.function.BiFunction;
 
 /// A check whose status an agent reports with its own token; see [FailCheck] and [RecoverCheck].
 ///
@@ -50,7 +47,9 @@ record ReportedCheck(String node, String checkId, String service) {
     }
     return compareAndSet(context, changed)
         .thenCompose(isSet ->
-            isSet ? CompletableFuture.completedFuture(null) : update(context, change, attempts - 1));
+            isSet
+                ? CompletableFuture.completedFuture(null)
+                : update(context, change, attempts - 1));
   }
 
   /// Returns false if the stored check has another ModifyIndex, which is 0 for a missing one.
