@@ -78,10 +78,8 @@ public final class ResultReporter {
     }
     if (isFailing) {
       line = output.isEmpty() ? line : line.addKeyValue("output", LoggedOutput.of(output));
-      line.log(
-          result.status() == CheckStatus.WARNING
-              ? "Check is now warning"
-              : "Check is now critical");
+      // A constant, which every reader of the log may see.
+      line.log("Check is now {}", result.status() == CheckStatus.WARNING ? "warning" : "critical");
     } else {
       line.addKeyValue("status", result.isStarting() ? "starting" : result.status().text())
           .log("Check status updated");
