@@ -87,12 +87,14 @@ public final class CheckRoutes {
                 .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/check/register")
+                .orderedBy(RegistrySubjects.REGISTER_CHECK)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.check(this::register))
                 .describe("registerCheck", "Register a health check")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.CHECK_DEFINITION),
             routes
                 .at("/v1/agent/check/deregister/{id}")
+                .orderedBy(RegistrySubjects.DEREGISTER_CHECK)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
                 .describe("deregisterCheck", "Remove a health check from the agent")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION),

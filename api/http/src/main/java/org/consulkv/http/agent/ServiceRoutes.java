@@ -82,6 +82,7 @@ public final class ServiceRoutes {
                 .with(Route.Trait.BLOCKS_ON_HASH),
             routes
                 .at("/v1/agent/service/register")
+                .orderedBy(RegistrySubjects.REGISTER_SERVICE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.service(this::register))
                 .describe("registerService", "Register a service")
                 .takes(Parameter.REPLACE_EXISTING_CHECKS)
@@ -90,11 +91,13 @@ public final class ServiceRoutes {
                 .documentsBody(ApiType.SERVICE_DEFINITION),
             routes
                 .at("/v1/agent/service/deregister/{id}")
+                .orderedBy(RegistrySubjects.DEREGISTER_SERVICE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
                 .describe("deregisterService", "Remove a service from the agent")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/service/maintenance/{id}")
+                .orderedBy(RegistrySubjects.MAINTAIN_SERVICE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService)
                 .describe(
                     "setServiceMaintenance", "Enable or disable maintenance mode for a service")

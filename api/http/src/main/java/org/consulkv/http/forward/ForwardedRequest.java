@@ -18,6 +18,7 @@ import org.consulkv.server.engine.log.WriteAttempt;
 /// @param bodyLength length of the body that the client sent
 /// @param origin the agent and client that it came from, and how often it was forwarded
 /// @param timeLeft how long the sender waits for the response; zero if it does not say
+/// @param age how long a write has been on its way
 public record ForwardedRequest(
     String method,
     String target,
@@ -26,7 +27,8 @@ public record ForwardedRequest(
     long bodyLength,
     RequestOrigin origin,
     Optional<WriteAttempt> attempt,
-    Duration timeLeft) {
+    Duration timeLeft,
+    Duration age) {
   public ForwardedRequest {
     headers = List.copyOf(headers);
   }
@@ -39,14 +41,14 @@ public record ForwardedRequest(
       Bytes body,
       long bodyLength,
       RequestOrigin origin) {
-    this(method, target, headers, body, bodyLength, origin, Optional.empty(), Duration.ZERO);
+    this(method, target, headers, body, bodyLength, origin, Optional.empty(), Duration.ZERO, Duration.ZERO);
   }
 
   /// The request for one call.
-  ForwardedRequest on(RoutedCall.Hop hop) {
+  ForwardedRequest on(RoutedCall.Hop hop, Duration present) {
     Optional<WriteAttempt> its = Optional.ofNullable(hop.attempt());
     return new ForwardedRequest(
-        method, target, headers, body, bodyLength, origin, its, hop.timeout());
+        method, target, headers, body, bodyLength, origin, its, hop.timeout(), present);
   }
 
   ForwardedRequest withBody(Bytes other) {

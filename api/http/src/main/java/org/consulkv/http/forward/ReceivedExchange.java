@@ -1,5 +1,7 @@
 package org.consulkv.http.forward;
 
+import org.consulkv.ports.rpc.RpcClient;
+import java.util.concurrent.TimeUnit;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
@@ -122,6 +124,12 @@ abstract class ReceivedExchange implements Exchange {
   @Override
   public ResponseStream stream(Response reply) {
     throw new ApiException(ErrorKind.BAD_REQUEST, "a response without an end cannot be forwarded");
+  }
+
+  @Override
+  public Duration age() {
+    return Duration.ofNanos(
+        Math.clamp(TimeUnit.NANOSECONDS.convert(request.age()), 0, RpcClient.HELD.toNanos()));
   }
 
   @Override

@@ -345,7 +345,7 @@ public final class RequestForwarder implements Forwarder {
 
     private CompletableFuture<Answer> send(Hop hop, ForwardedRequest forwarded) {
       String method = (hop.attempt() == null ? ApiCalls.API : ApiCalls.API_ATTEMPT).name();
-      Bytes encoded = ApiCalls.API.encodeRequest(forwarded.on(hop));
+      Bytes encoded = ApiCalls.API.encodeRequest(forwarded.on(hop, request.age()));
       Function<Bytes, Answer> decoder = reply -> decode(reply, hop.attempt());
       int slots = encoded.length() / BYTES_PER_SLOT;
       if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable

@@ -129,6 +129,11 @@ public interface Exchange {
     return Duration.ZERO;
   }
 
+  /// How long a write had been on its way when another agent sent it here.
+  default Duration age() {
+    return Duration.ZERO;
+  }
+
   /// The attempt of a retryable write that another agent has sent; null if there is none.
   default @Nullable WriteAttempt attempt() {
     return null;

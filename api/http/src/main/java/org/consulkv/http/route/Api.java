@@ -24,6 +24,7 @@ public final class Api {
   private final Forwarder forwarder;
   private final Authenticator access;
   private final BodyDecoder bodies;
+  final WriteOrder writeOrder = new WriteOrder();
 
   private final Clock clock;
   private final Executor mayBlock;

@@ -81,6 +81,12 @@ public final class ApiRequest implements Admission {
   private volatile boolean isAnswered;
   private Duration delay = Duration.ZERO;
 
+  /// Null unless it is a write of this agent's own client, whose order is kept.
+  private WriteOrder.@Nullable Turn turn;
+
+  /// No part of its delay or age, which would make it look older than the writes before it.
+  private long turnWaitNanos;
+
   /// Null until the request is passed to the gateway.
   private @Nullable Envelope envelope;
 
@@ -175,6 +181,25 @@ public final class ApiRequest implements Admission {
 
   /// Passes the request to the gateway, which forwards it or calls its endpoint.
   public void serve() {
+    WriteSubjects subjects = origin == null && isWrite() ? route.subjects() : null;
+    if (subjects != null) {
+      turn =
+          api.writeOrder.enter(
+              effectiveToken(), subjects.mayGiveUp().test(this), subjects.of(this));
+    }
+    if (turn == null || !turn.waits()) {
+      serveNow();
+      return;
+    }
+    follow(
+        turn.await(RequestBudget.knownCallerId(this), bodyBytes()),
+        _ -> {
+          turnWaitNanos = api.clock().nanos() - startNanos;
+          serveNow();
+        });
+  }
+
+  private void serveNow() {
     if (isWrite() && (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE))) {
       measureDelay(); // a reset closes the socket as soon as this request has been read
     }
@@ -215,7 +240,7 @@ public final class ApiRequest implements Admission {
   }
 
   private void measureDelay() {
-    Duration waited = exchange().sinceArrival();
+    Duration waited = exchange().sinceArrival().minusNanos(turnWaitNanos);
     if (waited.compareTo(MIN_DELAY) >= 0) {
       delay = waited;
     }
@@ -337,6 +362,12 @@ public final class ApiRequest implements Admission {
       priority = streamRequest == null ? route.priority(this) : Priority.ADMITTED;
     }
     return priority;
+  }
+
+  @Override
+  public Duration age() {
+    long hereNanos = api.clock().nanos() - startNanos - turnWaitNanos;
+    return isWrite() ? exchange().age().plus(delay).plusNanos(hereNanos) : Duration.ZERO;
   }
 
   @Override
@@ -652,6 +683,9 @@ public final class ApiRequest implements Admission {
       reply.header(Headers.IGNORED_PARAMETERS, String.join(", ", ignoredParameters));
     }
     isAnswered = true;
+    if (turn != null) {
+      turn.end();
+    }
     exchange().send((isReplayed ? reply.asReplay() : reply).reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(api.clock().nanos() - startNanos, reply.status());

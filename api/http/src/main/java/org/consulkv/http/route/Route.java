@@ -113,6 +113,7 @@ public final class Route {
   private final List<Method> methods = new ArrayList<>();
   private String allow = "OPTIONS";
   private @Nullable SampleMetric timer;
+  private @Nullable WriteSubjects subjects;
   private Function<ApiRequest, Priority> priority = _ -> Priority.ORDINARY;
 
   /// @param template a path, or a prefix and the variable that follows it: `/v1/kv/{key}`
@@ -331,6 +332,17 @@ public final class Route {
   public Route mayHavePriority(Predicate<ApiRequest> test) {
     priority = request -> test.test(request) ? Priority.OF_OPERATION : Priority.ORDINARY;
     return this;
+  }
+
+  /// Keeps the order of its writes; see [WriteOrder].
+  public Route orderedBy(WriteSubjects its) {
+    subjects = its;
+    return this;
+  }
+
+  /// Null unless the order of its writes is kept.
+  @Nullable WriteSubjects subjects() {
+    return subjects;
   }
 
   /// Gives priority to the writes with which an operator can end an overload.

@@ -24,7 +24,7 @@ public final class DefinitionBodyReader {
             it -> then.accept(request, it.withDefaultToken(request.token())));
   }
 
-  private static ServiceDefinition readService(byte[] body) throws JsonDecodeException {
+  public static ServiceDefinition readService(byte[] body) throws JsonDecodeException {
     ServiceDefinition read = ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(body)));
     refuse(read.fault());
     return read;
@@ -38,7 +38,7 @@ public final class DefinitionBodyReader {
             it -> then.accept(request, it.withDefaultToken(request.token())));
   }
 
-  private static CheckDefinition readCheck(byte[] body) throws JsonDecodeException {
+  public static CheckDefinition readCheck(byte[] body) throws JsonDecodeException {
     JsonObject fields = JsonObject.of(JsonReader.read(body));
     CheckDefinition read = CheckJson.REQUEST.read(fields);
     boolean badStatus = CheckJson.hasInvalidStatus(fields);

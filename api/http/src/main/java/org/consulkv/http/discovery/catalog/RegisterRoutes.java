@@ -1,5 +1,8 @@
 package org.consulkv.http.discovery.catalog;
 
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.http.route.WriteSubjects;
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
@@ -25,9 +28,11 @@ public record RegisterRoutes(String datacenter) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/catalog/register")
-        .mayHavePriority(
-            request -> RequestBudget.mentions(request, 16 << 10, List.of("critical\"")))
-        .with(Route.Trait.RETRYABLE)
+        .mayHavePriority(RegisterRoutes::mayFailCheck)
+        .orderedBy(
+            WriteSubjects.ofBody(
+                RegisterRoutes::mayFailCheck, body -> WriteSubject.of(registration(body).command())))
+        .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
         .describe(
             "registerInCatalog", "Write a node, a service and checks to the catalog", ApiType.BOOL)
@@ -36,7 +41,9 @@ public record RegisterRoutes(String datacenter) {
     routes
         .at("/v1/catalog/deregister")
         .mayHavePriority(_ -> true)
-        .with(Route.Trait.RETRYABLE)
+        .orderedBy(
+            WriteSubjects.ofBody(_ -> true, body -> WriteSubject.of(deregistration(body).command())))
+        .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
         .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
         .documentsBody(ApiType.DEREGISTRATION)
@@ -44,6 +51,7 @@ public record RegisterRoutes(String datacenter) {
     routes
         .at("/v1/catalog/maintenance/{node}")
         .with(Route.Trait.LONG_RUNNING)
+        .orderedBy(WriteSubjects.ofTarget(_ -> true, request -> change(request).subjects()))
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
         .describe(
             "setCatalogMaintenance",
@@ -66,28 +74,42 @@ public record RegisterRoutes(String datacenter) {
     }
   }
 
+  private static boolean mayFailCheck(ApiRequest request) {
+    return RequestBudget.mentions(request, 16 << 10, List.of("critical\""));
+  }
+
   private void maintain(ApiRequest request) {
+    request.run(change(request), _ -> request.json(json -> json.writeBoolean(true)));
+  }
+
+  private static Maintenance.Switch change(ApiRequest request) {
     Optional<String> service = request.query().value(Parameter.SERVICE_MAINTENANCE);
     if (service.filter(String::isEmpty).isPresent()) {
       throw ApiRequest.badRequest("Missing service ID"); // must not take the whole node out
     }
-    var change =
-        new Maintenance.Switch(
+    return new Maintenance.Switch(
             request.restText(),
             service.orElse(""),
             enable(request),
             request.query().first(Parameter.REASON));
-    request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }
 
   private void register(ApiRequest request) {
-    write(
-        request,
-        bytes -> RegisterBody.registerOverHttp(JsonObject.of(JsonReader.read(bytes)), datacenter));
+    write(request, this::registration);
+  }
+
+  private RegisterBody<CatalogCommand.Register> registration(byte[] body)
+      throws JsonDecodeException {
+    return RegisterBody.registerOverHttp(JsonObject.of(JsonReader.read(body)), datacenter);
   }
 
   private void deregister(ApiRequest request) {
-    write(request, bytes -> RegisterBody.deregister(JsonObject.of(JsonReader.read(bytes))));
+    write(request, RegisterRoutes::deregistration);
+  }
+
+  private static RegisterBody<CatalogCommand.Deregister> deregistration(byte[] body)
+      throws JsonDecodeException {
+    return RegisterBody.deregister(JsonObject.of(JsonReader.read(body)));
   }
 
   private <C extends CatalogCommand> void write(

@@ -1,5 +1,6 @@
 package org.consulkv.http.keyvalue.kv;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -206,5 +207,18 @@ public final class KvParameters {
   static ApiException invalid(String name, String text, String expected) {
     return ApiRequest.badRequest(
         "Invalid " + name + " " + Quoting.go(text) + ": must be " + expected);
+  }
+
+  /// The subjects of a write of one key.
+  static List<WriteSubject> subjects(ApiRequest request) {
+    var key = new Key(request.rest());
+    QueryString query = request.query();
+    if (query.has(Parameter.RELEASE)) {
+      return WriteSubject.release(key, query.first(Parameter.RELEASE));
+    }
+    return List.of(
+        query.has(Parameter.ACQUIRE)
+            ? WriteSubject.acquisition(key, query.first(Parameter.ACQUIRE))
+            : WriteSubject.key(key));
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.http.keyvalue.kv;
 
+import org.consulkv.http.route.WriteSubjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +95,7 @@ public final class KvRoutes {
                 .preferred("/v1/kv/{key}")
                 .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED, Route.Trait.RETRYABLE)
                 .mayHavePriority(KvRoutes::mayConcernLock)
+                .orderedBy(WriteSubjects.ofTarget(KvRoutes::mayConcernLock, KvParameters::subjects))
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",

@@ -1,5 +1,6 @@
 package org.consulkv.http.keyvalue.session;
 
+import org.consulkv.http.route.WriteSubjects;
 import java.util.List;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
@@ -31,6 +32,9 @@ public record SessionRoutes(ReadHandler reading) {
             routes
                 .at("/v1/session/destroy/{id}")
                 .mayHavePriority(_ -> true)
+                .orderedBy(
+                    WriteSubjects.ofTarget(
+                        _ -> true, it -> new SessionOperations.Destroy(it.restText()).subjects()))
                 .with(Route.Trait.RETRYABLE)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy)
                 .describe("destroySession", "End a session", ApiType.BOOL),

@@ -1,5 +1,8 @@
 package org.consulkv.http.keyvalue.txn;
 
+import org.jspecify.annotations.Nullable;
+import org.consulkv.server.engine.operation.WriteSubject;
+import org.consulkv.http.route.WriteSubjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -40,6 +43,9 @@ public final class TxnRoutes {
   private static final List<String> PRIORITY_WORDS =
       List.of("check-session\"", "unlock\"", "Node\"", "Service\"", "Check\"");
 
+  /// Those of them that may give something up.
+  private static final List<String> RELEASE_WORDS = PRIORITY_WORDS.subList(1, PRIORITY_WORDS.size());
+
   private static final int FIRST_PART_BYTES = 384;
 
   private final ReadHandler reading;
@@ -69,6 +75,10 @@ public final class TxnRoutes {
         .at("/v1/txn")
         .with(Route.Trait.RETRYABLE)
         .mayHavePriority(TxnRoutes::mayHavePriority)
+        .orderedBy(
+            new WriteSubjects(
+                request -> RequestBudget.mentions(request, FIRST_PART_BYTES, RELEASE_WORDS),
+                this::subjects))
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
         .takes(Parameter.DETAILS, Parameter.MESSAGE, Parameter.STALE, Parameter.CONSISTENT)
@@ -82,13 +92,23 @@ public final class TxnRoutes {
     return RequestBudget.mentions(request, FIRST_PART_BYTES, PRIORITY_WORDS);
   }
 
+  private List<WriteSubject> subjects(ApiRequest request, byte @Nullable [] body)
+      throws JsonDecodeException {
+    return body == null ? List.of(WriteSubject.ANY) : WriteSubject.of(parse(request, body));
+  }
+
+  private TxnCommand parse(ApiRequest request, byte[] body) throws JsonDecodeException {
+    return new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations)
+        .read(
+            JsonReader.read(body, TxnBody.maxValues(body.length)),
+            request.query().has(Parameter.DETAILS));
+  }
+
   private void put(ApiRequest request) {
     int length = request.rawBody("txn_max_req_len").length;
-    var reader = new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations);
-    boolean details = request.query().has(Parameter.DETAILS);
     request.decode(
         "Failed to parse body: ",
-        body -> reader.read(JsonReader.read(body, TxnBody.maxValues(length)), details),
+        body -> parse(request, body),
         transaction -> {
           if (transaction.readOnly()) {
             read(request, transaction);

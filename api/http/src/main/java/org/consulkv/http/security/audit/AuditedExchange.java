@@ -171,6 +171,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
+  public Duration age() {
+    return delegate.age();
+  }
+
+  @Override
   public Duration timeLeft() {
     return delegate.timeLeft();
   }

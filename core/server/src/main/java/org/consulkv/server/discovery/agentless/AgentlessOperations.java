@@ -1,5 +1,6 @@
 package org.consulkv.server.discovery.agentless;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -169,6 +170,11 @@ public final class AgentlessOperations {
 
     public Deregister(String serviceId, String checkId, long registrant, Duration age) {
       this(serviceId, checkId, registrant, age, "");
+    }
+
+    @Override
+    public List<WriteSubject> subjects() {
+return List.of(WriteSubject.removal(AgentlessNode.NAME, serviceId, checkId));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.consulkv.server.discovery.agentless;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -158,6 +159,14 @@ public record AgentlessRegistration(
 
   private boolean hasProbes() {
     return checks.stream().anyMatch(Definition::isProbed);
+  }
+
+  @Override
+  public List<WriteSubject> subjects() {
+    return Stream.concat(
+            Stream.of(WriteSubject.instance(AgentlessNode.NAME, serviceId())),
+            checks.stream().map(check -> WriteSubject.check(AgentlessNode.NAME, check.id())))
+        .toList();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.consulkv.server.discovery.catalog;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -48,6 +49,11 @@ public final class CatalogWrites {
   ///   [CommandProposer#automatic]
   public record Change(CatalogCommand request, boolean automatic)
       implements RetryableAction.WithoutResult {
+    @Override
+    public List<WriteSubject> subjects() {
+return automatic ? List.of() : WriteSubject.of(request);
+    }
+
     /// A deregistration and a failed check must get through, or a dead instance stays listed.
     @Override
     public boolean hasPriority(Context context) {

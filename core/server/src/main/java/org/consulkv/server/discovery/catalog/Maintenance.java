@@ -1,5 +1,6 @@
 package org.consulkv.server.discovery.catalog;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,6 +91,11 @@ public final class Maintenance {
     /// A change by an operator, who need not be the process or the host of an agentless instance.
     public Switch(String node, String serviceId, boolean enable, String reason) {
       this(node, serviceId, enable, reason, 0, "");
+    }
+
+    @Override
+    public List<WriteSubject> subjects() {
+return List.of(WriteSubject.maintenance(node, serviceId, enable));
     }
 
     @Override

@@ -65,6 +65,9 @@ final class HeartbeatTimers {
 
   private static final long NEVER = Long.MIN_VALUE;
 
+  /// Replaces a restored request in the state when its row changes, which hides its origin.
+  private static final String UNKNOWN_REQUEST = "unknown";
+
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
   private final Clock clock;
@@ -106,6 +109,9 @@ final class HeartbeatTimers {
     /// The latest presence request; empty if there is none, or if it has ended. The loss of any
     /// request then counts, because the client may have kept an earlier one.
     private String request = "";
+
+    /// Whether the stored request is that of a snapshot. Its client may have opened another since.
+    private boolean isRestored;
 
     /// A read with a lower index has missed the latest opening.
     private long openedIndex;
@@ -211,7 +217,8 @@ final class HeartbeatTimers {
             && context.limiter().tryAdmit(context.caller()))) {
       var result = new CheckResult(check.id(), beat.status(), beat.output());
       deadline.proposed = result;
-      deadline.lastReport = writes.propose(check.reporter().report(List.of(result), opened));
+      String logged = opened.isEmpty() && deadline.isRestored ? UNKNOWN_REQUEST : opened;
+      deadline.lastReport = writes.propose(check.reporter().report(List.of(result), logged));
     }
     // A new status or request that was refused, as for lack of memory, leaves the old one as it is.
     boolean isRefused = essential && deadline.lastReport.isCompletedExceptionally();
@@ -231,6 +238,7 @@ final class HeartbeatTimers {
     deadline.dueNanos = nowNanos + deadline.check.definition().ttl().toNanos();
     if (beat.isOpening()) {
       deadline.request = beat.request();
+      deadline.isRestored = false;
       deadline.openedNanos = arrivalNanos;
     }
     if (deadline.dueNanos < deadline.visitNanos) { // it ends a grace period or a failure
@@ -351,8 +359,10 @@ final class HeartbeatTimers {
       if (!stored.isEmpty()) {
         boolean hasEnded =
             check.storedResult(now).filter(it -> PresenceOutput.matches(it.output())).isPresent();
-        deadline.request = hasEnded ? "" : stored;
         deadline.openedIndex = check.presenceIndex(now);
+        deadline.isRestored = deadline.openedIndex <= now.restoreIndex();
+        deadline.request =
+            hasEnded || deadline.isRestored || stored.equals(UNKNOWN_REQUEST) ? "" : stored;
       }
       deadlines.put(check.id(), deadline);
       enqueue(deadline, deadline.dueNanos);

@@ -1,5 +1,8 @@
 package org.consulkv.server.engine.gateway;
 
+import org.consulkv.server.engine.operation.Engine;
+import org.consulkv.server.engine.operation.WriteSubject;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
@@ -49,6 +52,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     boolean leavesExecutor =
         history.has(History.Event.WAITED) && history.barrier() != null && !action.isQuery();
     requireRoom(context);
+    requireOrder(context);
     if (action.hasEffect()) {
       envelope.ticket().markEffect();
     }
@@ -80,6 +84,16 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
             failed(pass(history, context.caller().id()), AsyncErrors.cause(failure));
           }
         });
+  }
+
+  private void requireOrder(Context context) {
+    List<WriteSubject> subjects = action.subjects();
+    if (!subjects.isEmpty() && envelope.priority() != Priority.ADMITTED) {
+      Engine engine = gateway.engine();
+      long nowNanos = engine.clock().nanos();
+      long sentNanos = envelope.ticket().sentNanos().orElse(nowNanos) - action.age().toNanos();
+      engine.overtaken().admit(context.caller().accessor(), subjects, sentNanos, nowNanos);
+    }
   }
 
   /// Whether the action adds a command to the log without ever having had a permit.

@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.gateway;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.consulkv.server.engine.operation.Placement;
 
@@ -19,6 +20,11 @@ public interface Admission {
   /// The length of the request's body, which is in memory while it waits.
   default long bodyBytes() {
     return 0;
+  }
+
+  /// How long the request has been on its way, as far as the agents on it know.
+  default Duration age() {
+    return Duration.ZERO;
   }
 
   /// Translates the request into operations and runs them, or answers it if it concerns only this

@@ -114,6 +114,9 @@ public final class Gateway {
   /// The first step. Calls exactly one of the admission's callbacks.
   public void admit(Envelope envelope, Admission admission) {
     CallerId address = envelope.credentials().address();
+    if (engine != null && admission.placement() == Placement.LEADER) {
+      envelope.ticket().sentAt(engine.clock().nanos() - admission.age().toNanos());
+    }
     CompletableFuture<Void> audited = envelope.audit().start();
     if (audited.state() != Future.State.SUCCESS) {
       new Pass(this, envelope, admission, History.NONE, address)

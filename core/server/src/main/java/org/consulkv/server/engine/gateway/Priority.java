@@ -14,7 +14,7 @@ public enum Priority {
   OF_OPERATION,
 
   /// It keeps something alive, reports bad news, gives something up, or is the operator's. It does
-  /// not wait for admission and is not dropped, so no later request overtakes it.
+  /// not wait for admission and is not dropped.
   HIGH,
 
   /// It is a further step of a request that was admitted, or the server's own work.

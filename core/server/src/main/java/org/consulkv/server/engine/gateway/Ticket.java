@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.gateway;
 
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,6 +37,18 @@ final class Ticket {
   private boolean hasWaited;
   private boolean isInGateway;
   private byte frontEndCalls;
+  private OptionalLong sentNanos = OptionalLong.empty();
+
+  /// Notes when the request has arrived at its first agent. Only the first call counts.
+  synchronized void sentAt(long nanos) {
+    if (sentNanos.isEmpty()) {
+      sentNanos = OptionalLong.of(nanos);
+    }
+  }
+
+  synchronized OptionalLong sentNanos() {
+    return sentNanos;
+  }
 
   boolean isAdmitted() {
     return isAdmitted;

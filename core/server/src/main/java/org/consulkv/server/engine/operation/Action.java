@@ -1,5 +1,7 @@
 package org.consulkv.server.engine.operation;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,16 @@ public non-sealed interface Action<R extends @Nullable Object> extends Operation
   /// again: a new leader may not have applied that data yet.
   default boolean needsCurrentState(Context context) {
     return false;
+  }
+
+  /// The things for which the order of a token's writes matters; see [OvertakenWrites].
+  default List<WriteSubject> subjects() {
+    return List.of();
+  }
+
+  /// How long the request had waited in the agent that has made this action of it.
+  default Duration age() {
+    return Duration.ZERO;
   }
 
   /// Runs after validation and authorization, possibly on an event loop: must not block. If the

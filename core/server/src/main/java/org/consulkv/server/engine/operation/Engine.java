@@ -46,6 +46,7 @@ public final class Engine {
   final Executor scans;
 
   private final WriteAttempts attempts;
+  private final OvertakenWrites overtaken = new OvertakenWrites();
 
   /// @param cluster returns the identity of the cluster
   public Engine(
@@ -116,6 +117,10 @@ public final class Engine {
     Authorizer rules = caller.authorizer();
     return new FilteredQuery<>(
         read, read.filter().passesAll().test(rules) ? null : rules, encoder, reservedIndex, this);
+  }
+
+  public OvertakenWrites overtaken() {
+    return overtaken;
   }
 
   public ReadBarrier reads() {

@@ -1,5 +1,6 @@
 package org.consulkv.server.keyvalue.kv;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,6 +122,15 @@ public final class KvWrites {
       implements OfKey<KvOutcome>, RetryableAction<KvOutcome> {
     public Put(KvCommand.ValueWrite write) {
       this(write, Duration.ZERO, false, null, "");
+    }
+
+    @Override
+    public List<WriteSubject> subjects() {
+      return switch (write) {
+        case KvCommand.Lock lock -> List.of(WriteSubject.acquisition(key(), lock.session()));
+        case KvCommand.Unlock unlock -> WriteSubject.release(key(), unlock.session());
+        default -> List.of(WriteSubject.key(key()));
+      };
     }
 
     /// The acquisition may still be in the log, so the lock need not be held yet.

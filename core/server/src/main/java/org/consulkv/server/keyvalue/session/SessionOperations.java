@@ -1,5 +1,6 @@
 package org.consulkv.server.keyvalue.session;
 
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AuditTrail;
@@ -71,6 +72,11 @@ public final class SessionOperations {
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
   public record Destroy(String id) implements RetryableAction.WithoutResult {
+    @Override
+    public List<WriteSubject> subjects() {
+return List.of(WriteSubject.session(id).givenUp());
+    }
+
     /// Others wait for its locks. The limit of its token has already counted its creation.
     @Override
     public boolean isEssential(Context context) {

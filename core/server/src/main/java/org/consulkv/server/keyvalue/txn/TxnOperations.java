@@ -1,5 +1,7 @@
 package org.consulkv.server.keyvalue.txn;
 
+import static org.consulkv.server.engine.operation.WriteSubject.deletes;
+import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,6 +56,11 @@ public final class TxnOperations {
           && KvWrites.isHeldBy(context, op.key(), op.session());
     }
 
+    @Override
+    public List<WriteSubject> subjects() {
+      return WriteSubject.of(transaction);
+    }
+
     /// One such part does not give priority to a bulk write of keys.
     @Override
     public boolean hasPriority(Context context) {
@@ -74,10 +81,6 @@ public final class TxnOperations {
             deletes(op.verb()) || CatalogWrites.failsCheck(context, op.check().node(), op.check());
         default -> false;
       };
-    }
-
-    private static boolean deletes(CatalogVerb verb) {
-      return verb == CatalogVerb.DELETE || verb == CatalogVerb.DELETE_CAS;
     }
 
     /// A semaphore has the keys `PREFIX/SESSION` and `PREFIX/.lock`.

@@ -3,6 +3,7 @@ package org.consulkv.simulator.workload.overload;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
+import org.consulkv.simulator.cluster.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,7 @@ final class Bystanders {
     start(callers, operator, "releasing", this::releaseAndLeave);
     start(callers, operator, "leaving", this::deregisterAndLeave);
     start(callers, operator, "failing", this::failCheck);
+    start(callers, operator, "changing", this::takeAndGiveUp);
   }
 
   private static void start(
@@ -103,6 +105,31 @@ final class Bystanders {
         isHeld = send(holder, acquire, PATIENT).isOk();
         holder.sleep(APART);
       }
+    }
+  }
+
+  /// The first request stays open, as behind a proxy, and the second may go to another agent.
+  private void takeAndGiveUp(Caller owner) {
+    var kind = owner.random().pick(List.of(Possession.Kind.values()));
+    Possession thing = Possession.of(kind, owner);
+    sleepUntil(owner, schedule.startNanos());
+    while (owner.world().nowNanos() < schedule.calmNanos()) {
+      Reply givenUp;
+      try (HttpCall take = owner.open(owner.agent(), thing.take())) {
+        owner.sleep(APART.multipliedBy(3));
+        Node agent =
+            owner.random().chance(0.5) ? owner.agent() : owner.random().pick(owner.cluster().nodes());
+        givenUp = owner.send(agent, thing.giveUp(), PATIENT);
+        take.await(PATIENT);
+      }
+      owner
+          .world()
+          .check(
+              givenUp.status() < 500 && givenUp.status() != 429,
+              "giving up %s has failed: %s",
+              kind,
+              givenUp);
+      owner.world().check(!thing.isTaken(owner), "%s is taken although it was given up", kind);
     }
   }
 

@@ -1,0 +1,171 @@
+package org.consulkv.http.route;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.server.engine.error.OverloadException;
+import org.consulkv.server.engine.operation.WriteSubject;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the order of the writes that this agent's clients send with one token (ADR 0900).
+///
+/// **The problem.** A write that gives something up skips the queues in which an earlier one may
+/// wait, and retries and event loops change the order too. A deregistration would then be undone by
+/// the registration before it.
+///
+/// **The rule.** A write starts only when the earlier ones are answered that have a [WriteSubject]
+/// in common with it, if one of the two gives that up. So they are never on their way together,
+/// whatever lies between this agent and the log. All other writes start at once.
+///
+/// **The cost.** Subjects may need parsing, so they are found only while a token has several open
+/// writes of which one may give something up. A write that gives a subject up replaces the earlier
+/// ones in its [Lane] and below: it ends after them, so waiting for it is enough.
+///
+/// A write waits only for earlier ones, and each of those is answered, so no wait is endless.
+///
+/// Threading: thread-safe; guarded by its own monitor, which is not held while futures complete.
+public final class WriteOrder {
+  /// A waiting write takes one slot, and another for each part of its body with this size.
+  private static final int BYTES_PER_SLOT = 4096;
+
+  private static final int MAX_SLOTS = 8192;
+
+  private final Account waiting = Account.ofSlots(MAX_SLOTS);
+
+  /// By the secret of the token. Addresses would differ between the instances of a proxy.
+  private final Map<String, Writer> writers = new HashMap<>();
+
+  /// The open writes of one token.
+  private static final class Writer {
+    /// Those that are not in `lanes` yet, the oldest first. None of them waits.
+    final Set<Turn> unexamined = new LinkedHashSet<>();
+
+    final NavigableMap<String, Lane> lanes = new TreeMap<>();
+    int open;
+    int mayGiveUp;
+  }
+
+  /// The open writes of one subject: the last that gives it up, and the others since.
+  private static final class Lane {
+    @Nullable Turn givingUp;
+    final Set<Turn> others = new LinkedHashSet<>();
+  }
+
+  /// The place of one write. [End][#end] it when it is answered.
+  final class Turn {
+    private final String token;
+    private final Writer writer;
+    private final boolean mayGiveUp;
+    private final Supplier<List<WriteSubject>> source;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private List<WriteSubject> subjects = List.of();
+    private List<Turn> earlier = List.of();
+    private boolean isOpen = true;
+
+    private Turn(
+        String token, Writer writer, boolean mayGiveUp, Supplier<List<WriteSubject>> source) {
+      this.token = token;
+      this.writer = writer;
+      this.mayGiveUp = mayGiveUp;
+      this.source = source;
+    }
+
+    /// Whether the write must [#await] earlier ones.
+    boolean waits() {
+      return !earlier.isEmpty();
+    }
+
+    /// Completes when the write may start, or fails if its caller has too many that wait.
+    CompletableFuture<Void> await(CallerId caller, long bodyBytes) {
+      var ends = earlier.stream().map(it -> it.ended).toArray(CompletableFuture[]::new);
+      earlier = List.of();
+      long slots = 1 + bodyBytes / BYTES_PER_SLOT;
+      if (!waiting.tryReserve(caller, slots)) {
+        return CompletableFuture.failedFuture(OverloadException.REFUSAL.of(true));
+      }
+      return CompletableFuture.allOf(ends).thenRun(() -> waiting.release(caller, slots));
+    }
+
+    void end() {
+      synchronized (WriteOrder.this) {
+        if (!isOpen) {
+          return;
+        }
+        isOpen = false;
+        writer.unexamined.remove(this);
+        subjects.forEach(this::leaveLane);
+        writer.mayGiveUp -= mayGiveUp ? 1 : 0;
+        if (--writer.open == 0) {
+          writers.remove(token);
+        }
+      }
+      ended.complete(null);
+    }
+
+    private void leaveLane(WriteSubject subject) {
+      Lane lane = writer.lanes.get(subject.path());
+      if (lane != null) {
+        lane.others.remove(this);
+        lane.givingUp = equals(lane.givingUp) ? null : lane.givingUp;
+        if (lane.givingUp == null && lane.others.isEmpty()) {
+          writer.lanes.remove(subject.path());
+        }
+      }
+    }
+
+    /// Enters its lanes, and returns the writes before it.
+    private List<Turn> examine() {
+      subjects = source.get();
+      Set<Turn> before = new LinkedHashSet<>();
+      for (WriteSubject subject : subjects) {
+        String path = subject.path();
+        boolean givesUp = mayGiveUp && subject.isGivenUp();
+        SortedMap<String, Lane> included = writer.lanes.subMap(path, path + Character.MAX_VALUE);
+        List<@Nullable Lane> related = new ArrayList<>(included.values());
+        subject.lineage().forEach(it -> related.add(writer.lanes.get(it)));
+        for (Lane lane : related) {
+          if (lane != null && lane.givingUp != null) {
+            before.add(lane.givingUp);
+          }
+          if (lane != null && givesUp) {
+            before.addAll(lane.others);
+          }
+        }
+        if (givesUp) {
+          included.clear();
+          writer.lanes.computeIfAbsent(path, _ -> new Lane()).givingUp = this;
+        } else {
+          writer.lanes.computeIfAbsent(path, _ -> new Lane()).others.add(this);
+        }
+      }
+      before.remove(this);
+      return List.copyOf(before);
+    }
+  }
+
+  /// @param mayGiveUp false only if no subject is given up
+  /// @param subjects called at most once, on any thread; must not throw
+  synchronized Turn enter(String token, boolean mayGiveUp, Supplier<List<WriteSubject>> subjects) {
+    Writer writer = writers.computeIfAbsent(token, _ -> new Writer());
+    var turn = new Turn(token, writer, mayGiveUp, subjects);
+    writer.mayGiveUp += mayGiveUp ? 1 : 0;
+    if (++writer.open == 1 || writer.mayGiveUp == 0) {
+      writer.unexamined.add(turn);
+    } else {
+      writer.unexamined.forEach(Turn::examine);
+      writer.unexamined.clear();
+      turn.earlier = turn.examine();
+    }
+    return turn;
+  }
+}

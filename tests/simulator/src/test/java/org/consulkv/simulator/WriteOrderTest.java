@@ -1,0 +1,85 @@
+package org.consulkv.simulator;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.simulator.cluster.ClusterSettings;
+import org.consulkv.simulator.cluster.Node;
+import org.consulkv.simulator.http.HttpCall;
+import org.consulkv.simulator.http.Reply;
+import org.consulkv.simulator.http.Request;
+import org.consulkv.simulator.log.LogSettings;
+import org.consulkv.simulator.workload.Caller;
+import org.consulkv.simulator.workload.overload.Possession;
+import org.consulkv.testkit.seed.Gen;
+import org.junit.jupiter.api.Test;
+
+/// A caller takes something while other writes wait, and gives it up. Its first request stays open,
+/// as behind a proxy.
+class WriteOrderTest {
+  private static final Duration APART = ofMillis(200);
+  private static final Duration PATIENT = ofSeconds(60);
+
+  private static final ClusterSettings CLUSTER =
+      new ClusterSettings(1, 2, true, 2, LogSettings.DEFAULT, List.of());
+
+  @Test
+  void oneAgentKeepsTheOrderWhileTheServerStalls() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          Node agent = operator.cluster().clients().getFirst();
+          for (Possession.Kind kind : Possession.Kind.values()) {
+            Possession thing = Possession.of(kind, operator);
+            operator.cluster().leader().orElseThrow().process().orElseThrow().process().pause(ofSeconds(2));
+            fillQueue(operator, agent);
+            try (HttpCall take = operator.open(agent, thing.take())) {
+              operator.sleep(APART);
+              assertThat(operator.send(agent, thing.giveUp(), PATIENT).status()).isEqualTo(200);
+              assertThat(take.await(PATIENT).status()).as("%s", kind).isEqualTo(200);
+            }
+            assertThat(thing.isTaken(operator)).as("%s", kind).isFalse();
+          }
+        });
+  }
+
+  @Test
+  void theLeaderRefusesAWriteThatWasOvertakenThroughAnotherAgent() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          List<Node> agents = operator.cluster().clients();
+          for (Possession.Kind kind : Possession.Kind.values()) {
+            Possession thing = Possession.of(kind, operator);
+            operator.cluster().logs().setCommandCost(ofMillis(20));
+            fillQueue(operator, agents.getFirst());
+            fillQueue(operator, operator.cluster().leader().orElseThrow());
+            try (HttpCall take = operator.open(agents.getFirst(), thing.take())) {
+              operator.sleep(APART);
+              operator.send(agents.getLast(), thing.giveUp(), PATIENT);
+              Reply reply = take.await(PATIENT);
+              assertThat(reply.isOk() || reply.hadNoEffect()).as("%s: %s", kind, reply).isTrue();
+            }
+            assertThat(thing.isTaken(operator)).as("%s", kind).isFalse();
+            operator.cluster().logs().setCommandCost(Duration.ZERO);
+            operator.sleep(ofSeconds(3));
+
+            operator.require(thing.take());
+            assertThat(thing.isTaken(operator)).as("%s again", kind).isTrue();
+          }
+        });
+  }
+
+  private static void fillQueue(Caller operator, Node agent) {
+    for (int i = 0; i < 70; i++) {
+      Request write = Request.put("/v1/kv/other/" + i, "");
+      operator.process().spawn(() -> operator.send(agent, write, PATIENT));
+    }
+    operator.sleep(APART);
+  }
+}
