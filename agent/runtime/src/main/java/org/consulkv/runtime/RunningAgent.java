@@ -21,7 +21,6 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.FileDescriptorLimit;
 import org.consulkv.environment.process.InstrumentedTimers;
 import org.consulkv.environment.process.UncaughtFailures;
-import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.limits.queuing.WorkerThreads;
@@ -283,9 +282,6 @@ public final class RunningAgent implements Agent {
       agent.registerGauges();
       rollback.add(agent.overloadSampling::close);
       agent.overloadSampling.startAfter(OverloadMonitor.INTERVAL);
-      // Renewals are not refused, but those on new connections may not get through.
-      ExpiryGuard expiry = agent.resources().expiry();
-      agent.admission().duringOverload(_ -> expiry.missed(Duration.ZERO));
       if (local.resumption().followsGracefulRestart()) {
         agent.restart.returned();
       }

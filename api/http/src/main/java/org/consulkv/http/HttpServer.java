@@ -2,6 +2,7 @@ package org.consulkv.http;
 
 import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 
+import org.consulkv.http.listener.Congestion;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -146,7 +147,8 @@ public final class HttpServer implements AutoCloseable {
       HttpListener listener = HttpListener.start(listening, api, tls);
       rollback.add(listener::close);
       serveCalls(agent, api, listener::loop, audit);
-      agent.admission().duringOverload(listener::setOverloaded);
+      var congestion = new Congestion(agent.clock(), agent.resources().expiry());
+      agent.admission().duringOverload(lasts -> listener.observeOverload(lasts, congestion));
       rollback.commit();
       return new HttpServer(listener, audit, agent.autoCertificate());
     }

@@ -310,7 +310,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   /// Whether even a refusal was slow, because the loop has more connections than it can serve in
   /// time. With fewer, it can, and the kernel turns the other clients away at no cost.
   private boolean isOneTooMany(ClientExchange exchange, Response reply) {
-    return listener.isOverloaded()
+    return listener.isCongested()
         && (reply.status() == 503 || reply.status() == 429)
         && queue.isEmpty()
         && exchange.sinceArrival().compareTo(HttpLimits.SLOW_REFUSAL) >= 0;

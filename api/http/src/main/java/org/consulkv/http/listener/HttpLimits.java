@@ -97,7 +97,7 @@ public final class HttpLimits {
   /// Size of the queue of connections that were not accepted yet (`listen` backlog).
   public static final int BACKLOG = 4096;
 
-  /// The [#BACKLOG] and the [#ACCEPTS] under overload. A long queue would hold only connections
+  /// The [#BACKLOG] and the [#ACCEPTS] under [Congestion]. A long queue would hold only connections
   /// whose clients give up before they are accepted, and each of these comes back with a new one.
   /// These few are accepted in the next round of the loop, and keep that round short. So their
   /// clients get an answer in time, and keep their connections.

@@ -1,5 +1,10 @@
 package org.consulkv.http.listener;
 
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.Map;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -82,6 +87,12 @@ public final class HttpListener implements AutoCloseable {
   private volatile @Nullable ListenerTls tls;
   private volatile boolean stopping;
 
+  /// Null unless the agent is overloaded.
+  private volatile @Nullable Congestion congestion;
+
+  /// When the open probe of each loop was sent.
+  private final Map<EventExecutor, Long> probes = new ConcurrentHashMap<>();
+
   private HttpListener(
       ListenerConfig config, RequestHandlers application, SocketTransport transport) {
     this.config = config;
@@ -158,17 +169,40 @@ public final class HttpListener implements AutoCloseable {
     maxConnectionsPerClient = limit;
   }
 
-  boolean isOverloaded() {
+  boolean isCongested() {
     return hasShortBacklog.get();
   }
 
-  /// Shortens the queue of new connections while the agent is overloaded.
-  public void setOverloaded(boolean isOverloaded) {
-    if (hasShortBacklog.getAndSet(isOverloaded) == isOverloaded) {
+  /// Looks for [Congestion]. Call it several times a second during an overload, and once after it.
+  public void observeOverload(boolean lasts, Congestion evidence) {
+    congestion = lasts ? evidence : null;
+    if (lasts && !stopping) {
+      loops.forEach(loop -> probe(loop, evidence));
+    }
+    setCongested(lasts && evidence.isPresent());
+  }
+
+  /// Each loop has one probe at a time. A scheduled task waits for a round, like a request.
+  private void probe(EventExecutor loop, Congestion evidence) {
+    long nowNanos = evidence.nanos();
+    Long sentNanos = probes.putIfAbsent(loop, nowNanos);
+    if (sentNanos != null) {
+      evidence.waited(Duration.ofNanos(nowNanos - sentNanos));
       return;
     }
-    int backlog = isOverloaded ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.BACKLOG;
-    int accepts = isOverloaded ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.ACCEPTS;
+    try {
+      var _ = loop.schedule(() -> probes.remove(loop), 0, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException _) {
+      probes.remove(loop); // the listener has stopped
+    }
+  }
+
+  private void setCongested(boolean isCongested) {
+    if (hasShortBacklog.getAndSet(isCongested) == isCongested) {
+      return;
+    }
+    int backlog = isCongested ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.BACKLOG;
+    int accepts = isCongested ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.ACCEPTS;
     for (Channel listening : bound) {
       if (listening.isActive()) { // on its loop, so that the descriptor is not closed meanwhile
         listening.eventLoop().execute(() -> setBacklog(listening, backlog, accepts));
@@ -214,6 +248,7 @@ public final class HttpListener implements AutoCloseable {
             .channel(type)
             .option(ChannelOption.SO_BACKLOG, HttpLimits.BACKLOG)
             .option(ChannelOption.RECVBUF_ALLOCATOR, SocketTransport.accepting(HttpLimits.ACCEPTS))
+            .handler(new AcceptCounter())
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(new ConnectionInitializer(secure));
     if (tcp) {
@@ -235,6 +270,29 @@ public final class HttpListener implements AutoCloseable {
     return String.valueOf(cause.getMessage());
   }
 
+  /// Notices that one round of the loop has accepted the whole short backlog.
+  ///
+  /// Threading: the event loop of the listening socket.
+  private final class AcceptCounter extends ChannelInboundHandlerAdapter {
+    private int accepted;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object connection) {
+      accepted++;
+      context.fireChannelRead(connection);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      Congestion evidence = congestion;
+      if (evidence != null && isCongested() && accepted >= HttpLimits.OVERLOAD_BACKLOG) {
+        evidence.overflowed();
+      }
+      accepted = 0;
+      context.fireChannelReadComplete();
+    }
+  }
+
   /// Sets up a new connection, or refuses it.
   private final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final boolean secure;
@@ -245,6 +303,10 @@ public final class HttpListener implements AutoCloseable {
 
     @Override
     protected void initChannel(Channel channel) {
+      Congestion evidence = congestion;
+      if (evidence != null) {
+        evidence.waited(SocketTransport.sinceLastData(channel));
+      }
       if (channel.remoteAddress() instanceof InetSocketAddress client
           && !admit(channel, client.getAddress())) {
         return;

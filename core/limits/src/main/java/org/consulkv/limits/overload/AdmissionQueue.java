@@ -134,6 +134,11 @@ public final class AdmissionQueue {
     return detector.isOverloaded();
   }
 
+  /// The permits that a caller holds, with those of others that have its hash.
+  public synchronized int permitsOf(CallerId caller) {
+    return held[bucketOf(caller)];
+  }
+
   /// Returns a permit if the request need not wait; otherwise null. Under overload, it is always
   /// null, because the caller may have gone before its request was even read.
   public synchronized @Nullable Permit tryAcquire(CallerId caller) {

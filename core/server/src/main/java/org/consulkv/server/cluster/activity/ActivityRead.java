@@ -87,6 +87,9 @@ public record ActivityRead(ActivitySelection selection, Range range, boolean isP
   /// Returns whether the limit has left out rows.
   private boolean collect(ReadContext context, long after, ArrayDeque<Activity> page) {
     Predicate<Activity> isSelected = selection.in(context);
+    if (ActivityVisibility.seesNothing(context.authorizer())) {
+      return false;
+    }
     Access toSeeNames = KvPermissions.toSeeNames(context);
     boolean hasMore = false;
     Iterator<Activity> rows = Activity.after(context.snapshot(), after, context.watches());

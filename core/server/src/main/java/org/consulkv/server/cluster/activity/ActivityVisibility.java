@@ -22,6 +22,13 @@ final class ActivityVisibility {
             .allMatch(resource -> caller.allows(resource, Access.READ));
   }
 
+  /// Whether no row is visible, so that the log need not be read.
+  static boolean seesNothing(Authorizer caller) {
+    return !caller.allows(Resource.OPERATOR, Access.READ)
+        && Stream.of(Resource.KEY, Resource.NODE, Resource.SERVICE)
+            .noneMatch(resource -> caller.allowsAny(resource, Access.READ));
+  }
+
   /// Returns null if the caller may not see the row at all.
   ///
   /// @param toSeeName the access that the caller needs to the key of a row

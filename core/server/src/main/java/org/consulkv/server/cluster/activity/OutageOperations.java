@@ -3,6 +3,7 @@ package org.consulkv.server.cluster.activity;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TIME;
 
+import org.consulkv.server.engine.blocking.QueryEvaluator;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,11 @@ public final class OutageOperations {
     @Override
     public Indexed<Report> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
+      if (ActivityVisibility.seesNothing(context.authorizer())) {
+        return new Indexed<>(
+            state.lastExact().index(), new Report(Outages.areTracked(state), List.of(), 0));
+      }
+      QueryEvaluator.reportSlow(); // it replays the activity log
       Access toSeeNames = KvPermissions.toSeeNames(context);
       List<Outage> visible = new ArrayList<>();
       for (Outage outage : Outages.of(state, context.clock().now().toEpochMilli()).present()) {

@@ -35,6 +35,8 @@ public final class QueryEvaluator {
   /// About a millisecond of work.
   private static final long SHORT_ROWS = 16_384;
 
+  private static final long BRIEF_ROWS = 256;
+
   private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / RowMeter.ROW_BYTES;
 
   /// The memory of a request that waits for its evaluation, without its query and
@@ -111,12 +113,12 @@ public final class QueryEvaluator {
 
   static <R> Evaluation<R> measure(
       BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, QueryLength length) {
-    var meter = new RowMeter(length == QueryLength.SHORT ? SHORT_ROWS : MAX_ROWS);
+    var meter = meterFor(length);
     long stateMark = OutputBudget.PROCESS.stateMark();
     try {
       Snapshot metered = snapshot.metered(meter);
       Indexed<R> result =
-          length == QueryLength.SHORT
+          length != QueryLength.LONG
               ? ScopedValue.where(ON_EVENT_LOOP, meter).call(() -> query.evaluate(metered, watches))
               : query.evaluate(metered, watches);
       long rows = meter.stop();
@@ -130,7 +132,7 @@ public final class QueryEvaluator {
       }
       return new Evaluation<>(result, rows, responseBytes);
     } catch (RowMeter.Exceeded e) {
-      throw length == QueryLength.SHORT ? e : tooLarge(e);
+      throw length != QueryLength.LONG ? e : tooLarge(e);
     }
   }
 
@@ -140,6 +142,15 @@ public final class QueryEvaluator {
   public static long builtBytes(Object result) {
     // At this size, it is the only long response. Beyond it, the budget would close even that one.
     return HeapSize.withoutRows(result, Tables.SCHEMA, 2 * HeapShare.OUTPUT.bytes());
+  }
+
+  private static RowMeter meterFor(QueryLength length) {
+    return new RowMeter(
+        switch (length) {
+          case BRIEF -> BRIEF_ROWS;
+          case SHORT -> SHORT_ROWS;
+          case LONG -> MAX_ROWS;
+        });
   }
 
   /// Returns the result of a [QueryLength#SHORT] evaluation; null if it has to be repeated on
@@ -161,11 +172,11 @@ public final class QueryEvaluator {
 
   /// Runs a read that is no [BlockingQuery].
   public static <T> T bounded(Snapshot snapshot, QueryLength length, Function<Snapshot, T> read) {
-    var meter = new RowMeter(length == QueryLength.SHORT ? SHORT_ROWS : MAX_ROWS);
+    var meter = meterFor(length);
     try {
       return read.apply(snapshot.metered(meter));
     } catch (RowMeter.Exceeded e) {
-      throw length == QueryLength.SHORT ? e : tooLarge(e);
+      throw length != QueryLength.LONG ? e : tooLarge(e);
     } finally {
       var _ = meter.stop();
     }

@@ -87,8 +87,12 @@ final class ReadRequest<T, R> extends Request {
     BlockingQuery<R> query = engine.query(context.caller(), read, encoder, reservedIndex);
     Freshness freshness = Objects.requireNonNull(history.barrier());
     boolean blocks = options.blocks() && !history.has(ANSWERS_NOW) && continuesHere();
+    QueryLength inLine =
+        gateway.admission().floodsReads(context.caller().id())
+            ? QueryLength.BRIEF
+            : QueryLength.SHORT;
     Indexed<R> result =
-        blocks || isLong ? null : QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
+        blocks || isLong ? null : QueryEvaluator.ifShort(() -> evaluate(query, inLine));
     if (result != null) {
       end(Ending.SERVED);
       reader.answer(result, freshness);

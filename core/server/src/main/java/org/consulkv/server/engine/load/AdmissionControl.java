@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.load;
 
+import org.consulkv.limits.caller.CallerId;
 import java.time.Duration;
 import java.util.function.IntFunction;
 import org.consulkv.limits.memory.Account;
@@ -30,6 +31,13 @@ public record AdmissionControl(
 
   /// About a second of the log's work.
   private static final int MAX_PRIORITY_WRITES = 8192;
+
+  /// Whether reads are overloaded, and this caller has several running. Its costly ones must then
+  /// leave the event loops, where they would delay everybody's renewals.
+  public boolean floodsReads(CallerId caller) {
+    return (reads.isOverloaded() || longReads.isOverloaded())
+        && reads.permitsOf(caller) + longReads.permitsOf(caller) > 2;
+  }
 
   /// @param waiting counts the requests in the queues
   public static AdmissionControl of(Account waiting, Clock clock, Timers timers) {

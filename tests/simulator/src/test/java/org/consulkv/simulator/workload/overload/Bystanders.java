@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.Invariant;
 import org.consulkv.simulator.http.HttpCall;
 import org.consulkv.simulator.http.Reply;
@@ -67,13 +66,13 @@ final class Bystanders {
     requireHolder(holder, session);
   }
 
-  /// A session expires after twice its TTL.
+  /// A session expires after twice its TTL. Renewals get through, so the storm extends nothing.
   private void dieWithLock(Caller holder) {
     String session = createLock(holder, TTL);
     renewUntil(holder, session, earlyInStorm(holder));
     holder.await(
         "the expiry of a dead holder",
-        TTL.multipliedBy(2).plus(ExpiryGuard.MAX_EXTENSION).plus(PROMPT),
+        TTL.multipliedBy(2).plus(PROMPT),
         () -> holderOf(holder).isEmpty() ? Optional.empty() : Optional.of("it has its lock"));
     if (holder.world().nowNanos() < schedule.calmNanos()) {
       holder.world().reached(Storm.Situation.EXPIRED_DURING_STORM);
