@@ -323,7 +323,7 @@ public final class Kv {
     return transport.requiring(KvBinding.FEATURE);
   }
 
-  private static String healthTarget(String endpoint, String path) {
+  static String healthTarget(String endpoint, String path) {
     return path.replaceFirst("/kv/", "/" + endpoint + "/");
   }
 

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// whose calls fail is ejected for a time, even if its checks still pass.
 ///
 /// When an agent crashes, its instances leave discovery although they still serve. So if no healthy
-/// instance remains, the former ones get the calls for the [grace
-/// period][Options#emptyGracePeriod()].
+/// instance remains, those that have only lost their agent get the calls for the [grace
+/// period][Options#emptyGracePeriod()]. One that fails a check, is in maintenance mode or was
+/// deregistered gets none.
 ///
 /// All balancers of a client for one service share one watch, which stops while they are
 /// [idle][Options#idleTimeout()]. The next call of [#call], [#next()] or [#instances] _resumes_ it,
@@ -66,7 +67,7 @@ public final class LoadBalancer implements Watch {
   /// @param stallTime the time after which `failureLimit` calls without an answer eject an instance
   ///   until it answers; zero for never. It applies to [LoadBalancer#call], and cancels no call
   /// @param emptyGracePeriod how long the former instances get the calls after the last healthy one
-  ///   has left discovery, for whichever reason; zero to fail at once
+  ///   has left discovery with its agent; zero to fail at once
   /// @param idleTimeout the time without a use after which the watch stops; zero for never, which
   ///   suits callers that must not block
   /// @param maxEjectionPercent the largest share of the instances that is ejected at a time, from 1

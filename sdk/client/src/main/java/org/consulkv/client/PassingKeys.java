@@ -1,5 +1,7 @@
 package org.consulkv.client;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -130,11 +132,25 @@ public final class PassingKeys {
   /// @throws IllegalArgumentException if the prefix is empty or invalid
   /// @throws IllegalStateException if the client is closed
   public LoadBalancer balancer(String prefix, LoadBalancer.Options options) {
-    Function<Json, List<ServiceInstance>> parse =
+    Function<Json, List<ListedInstance>> parse =
         json ->
-            Kv.entries(json).stream().flatMap(entry -> instance(prefix, entry).stream()).toList();
+            Kv.entries(json).stream().flatMap(entry -> instance(prefix, entry).stream()).map(it -> new ListedInstance(it, "", true)).toList();
     String target = tree(Transport.requireText("the prefix", prefix));
-    return new LoadBalancer(new Watches.Source(reads, prefix, target, parse), List.of(), options);
+    var source =
+        new Watches.Source(reads, prefix, target, parse, departed -> mayServe(prefix, departed));
+    return new LoadBalancer(source, List.of(), options);
+  }
+
+  private List<ListedInstance> mayServe(String prefix, List<ListedInstance> departed) {
+    Set<String> withoutAgent =
+        reads
+            .getSoon(Kv.healthTarget("kv-health", Kv.prefixPath(prefix)) + "?recurse")
+            .list(row -> row)
+            .stream()
+            .filter(row -> ListedInstance.onlyAgentFails(row.get("Checks")))
+            .map(row -> row.get("Key").text())
+            .collect(Collectors.toSet());
+    return departed.stream().filter(it -> withoutAgent.contains(it.instance().id())).toList();
   }
 
   private static Optional<ServiceInstance> instance(String prefix, KvEntry entry) {

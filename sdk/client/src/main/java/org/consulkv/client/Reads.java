@@ -42,6 +42,12 @@ record Reads(
     return warnIfHidden(transport.get(consistency.apply(target)));
   }
 
+  /// A read that callers wait for, and that is worth less than a long delay.
+  Transport.Response getSoon(String target) {
+    Duration limit = Collections.min(List.of(START_LIMIT, transport.timeout()));
+    return transport.sendRepeatable("GET", consistency.apply(target), new byte[0], limit);
+  }
+
   <T> Watch watch(String target, Function<Json, T> parse, Consumer<? super T> listener) {
     return new QueryWatch<>(this, target, parse).start(listener);
   }

@@ -182,8 +182,8 @@ public final class Services {
   }
 
   /// Reports the instances that should get calls, for the load balancer of a framework. These are
-  /// the healthy ones with all the tags, as with [#watch]. But if none remains, the former ones
-  /// stand in for them for the grace period, as in a [LoadBalancer], and the watch [is
+  /// the healthy ones with all the tags, as with [#watch]. But if none remains, those that have
+  /// only lost their agent stand in for them for the grace period, as in a [LoadBalancer], and the watch [is
   /// stale][Watch#isStale].
   ///
   /// It shares its watch with the balancers of the service, and blocks for the first read if that
@@ -228,7 +228,39 @@ public final class Services {
   }
 
   private Watches.Source source(String service) {
-    return new Watches.Source(reads, service, target(service), Services::instances);
+    return new Watches.Source(
+        reads,
+        service,
+        target(service),
+        json -> json.list(ListedInstance::of),
+        departed -> mayServe(service, departed));
+  }
+
+  /// An instance that is not registered any more has been deregistered if its node remains.
+  /// Otherwise its agent has left, or the servers have lost their state.
+  private List<ListedInstance> mayServe(String service, List<ListedInstance> departed) {
+    if (departed.stream().noneMatch(ListedInstance::hasAgent)) {
+      return List.of();
+    }
+    Map<List<String>, Json> registered = new HashMap<>();
+    reads
+        .getSoon(inDatacenter("/v1/health/service/" + Transport.encode(service)))
+        .list(row -> row)
+        .forEach(row -> registered.put(ListedInstance.of(row).id(), row));
+    Map<String, Boolean> hasLeft = new HashMap<>();
+    return departed.stream()
+        .filter(ListedInstance::hasAgent)
+        .filter(it -> {
+          Json row = registered.get(it.id());
+          return row != null
+              ? ListedInstance.onlyAgentFails(row.get("Checks"))
+              : hasLeft.computeIfAbsent(it.node(), this::hasLeft);
+        })
+        .toList();
+  }
+
+  private boolean hasLeft(String node) {
+    return reads.getSoon(inDatacenter("/v1/health/node/" + Transport.encode(node))).isEmptyList();
   }
 
   private String target(String service, String... tags) {

@@ -1,5 +1,7 @@
 package org.consulkv.client;
 
+import java.util.HashSet;
+import java.util.function.UnaryOperator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,8 @@ final class SharedWatch {
   static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
 
   private final String name;
-  private final QueryWatch<List<ServiceInstance>> watch;
+  private final QueryWatch<List<ListedInstance>> watch;
+  private final UnaryOperator<List<ListedInstance>> mayServe;
   private final Background background;
   private final Runnable usageChanged;
   private final Object lifecycle = new Object();
@@ -53,11 +56,13 @@ final class SharedWatch {
   /// @param usageChanged called when [#suspendIfUnused] may have to run sooner
   SharedWatch(
       String name,
-      QueryWatch<List<ServiceInstance>> watch,
+      QueryWatch<List<ListedInstance>> watch,
+      UnaryOperator<List<ListedInstance>> mayServe,
       Background background,
       Runnable usageChanged) {
     this.name = name;
     this.watch = watch;
+    this.mayServe = mayServe;
     this.background = background;
     this.usageChanged = usageChanged;
     watch.start(this::update);
@@ -110,13 +115,35 @@ final class SharedWatch {
     }
   }
 
-  private void update(List<ServiceInstance> all) {
+  /// Asks before it publishes, so that no list has an instance whose failure is known.
+  private void update(List<ListedInstance> all) {
+    long now = System.nanoTime();
+    Set<ListedInstance> standIns = new HashSet<>();
+    histories.forEach((tags, history) -> {
+      InstanceHistory next = history.then(withTags(all, tags), now);
+      if (!history.healthy().isEmpty()) {
+        standIns.addAll(next.standIns());
+      }
+    });
+    Set<ListedInstance> down = knownToBeDown(standIns);
     synchronized (this) {
-      long now = System.nanoTime();
-      histories.replaceAll((tags, history) -> history.then(withTags(all, tags), now));
+      histories.replaceAll((tags, history) -> history.then(withTags(all, tags), now).without(down));
     }
     warned = false;
     listeners.keySet().forEach(Runnable::run);
+  }
+
+  private Set<ListedInstance> knownToBeDown(Set<ListedInstance> departed) {
+    Set<ListedInstance> down = new HashSet<>(departed);
+    try {
+      if (!departed.isEmpty()) {
+        mayServe.apply(List.copyOf(departed)).forEach(down::remove);
+      }
+      return down;
+    } catch (ConsulException e) {
+      background.report(e);
+      return Set.of();
+    }
   }
 
   private synchronized InstanceHistory startHistory(Set<String> tags) {
@@ -125,10 +152,10 @@ final class SharedWatch {
   }
 
   /// Ignores case, as the agent does.
-  private static List<ServiceInstance> withTags(List<ServiceInstance> all, Set<String> tags) {
+  private static List<ListedInstance> withTags(List<ListedInstance> all, Set<String> tags) {
     return all.stream()
         .filter(
-            it -> tags.stream().allMatch(tag -> it.tags().stream().anyMatch(tag::equalsIgnoreCase)))
+            it -> tags.stream().allMatch(tag -> it.instance().tags().stream().anyMatch(tag::equalsIgnoreCase)))
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package org.consulkv.client;
 
+import java.util.function.UnaryOperator;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,14 @@ final class Watches {
   ///
   /// @param name of the service or the prefix, for messages
   /// @param parse the same for all sources with this target
+  /// @param mayServe gets instances that have left the list, and returns those that only the loss
+  ///   of their agent has removed. It blocks, and throws a [ConsulException] if it cannot find out
   record Source(
-      Reads reads, String name, String target, Function<Json, List<ServiceInstance>> parse) {
+      Reads reads,
+      String name,
+      String target,
+      Function<Json, List<ListedInstance>> parse,
+      UnaryOperator<List<ListedInstance>> mayServe) {
     /// Blocks for the first read if no watch of the target is running.
     ///
     /// @param idleTimeout zero for none
@@ -69,7 +76,7 @@ final class Watches {
     try {
       var query = new QueryWatch<>(source.reads(), source.target(), source.parse());
       Runnable wake = suspender()::wake;
-      var watch = new SharedWatch(source.name(), query, background, wake);
+      var watch = new SharedWatch(source.name(), query, source.mayServe(), background, wake);
       SharedWatch.Lease first = lease.apply(watch);
       result.complete(new WeakReference<>(watch));
       wake.run();

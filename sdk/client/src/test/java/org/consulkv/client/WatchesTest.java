@@ -135,6 +135,7 @@ class WatchesTest {
   }
 
   /// Answers blocking queries for any service. An instance with the port 1 has the tag `t1`.
+  /// An empty list is that of its node too, as if the agent had left.
   ///
   /// Threading: guarded by its own lock; each connection has a thread.
   private static final class Agent {
@@ -185,7 +186,7 @@ class WatchesTest {
 
     synchronized void list(int... ports) {
       String row =
-          "{\"Service\":{\"ID\":\"%d\",\"Address\":\"a\",\"Port\":%<d,\"Tags\":[\"t%<d\"]}}";
+          "{\"Checks\":[{\"CheckID\":\"serfHealth\"}],\"Service\":{\"ID\":\"%d\",\"Address\":\"a\",\"Port\":%<d,\"Tags\":[\"t%<d\"]}}";
       body =
           IntStream.of(ports).mapToObj(row::formatted).collect(Collectors.joining(",", "[", "]"));
       index++;

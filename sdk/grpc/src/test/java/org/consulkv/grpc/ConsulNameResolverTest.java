@@ -163,15 +163,25 @@ class ConsulNameResolverTest {
   }
 
   @Test
-  void keepsAListThatSuddenlyBecomesEmpty(TestConsul agent) throws IOException {
+  void keepsTheInstancesOfAFailedAgent(TestConsul agent) throws IOException {
     emptyGracePeriod = Duration.ofHours(1);
     List<RuntimeException> warnings = new CopyOnWriteArrayList<>();
-    Registration a = serve(agent.client(), "a");
+    Registration local = serve(agent.client(), "a");
+    Await.until(() -> !agent.client().services().healthy("web").isEmpty());
+    String remote =
+        """
+        {"Node": "remote", "Address": "127.0.0.1", "Service": {"Service": "web", "Port": %d},
+         "Check": {"CheckID": "serfHealth", "Name": "agent", "Status": "passing"}}
+        """
+            .formatted(agent.client().services().healthy("web").get(0).port());
+    local.close();
+    Await.until(() -> agent.client().services().healthy("web").isEmpty());
+    agent.client().request("PUT", "/v1/catalog/register", remote);
     try (var caller = ConsulClient.builder(agent.address()).onError(warnings::add).build()) {
       ManagedChannel channel = channel(caller, "consul-kv:///web");
       awaitAnswers(channel, "a");
 
-      a.close();
+      agent.client().request("PUT", "/v1/catalog/register", remote.replace("passing", "critical"));
       Await.until(() -> !warnings.isEmpty());
       assertThat(answers(channel)).containsExactly("a");
 

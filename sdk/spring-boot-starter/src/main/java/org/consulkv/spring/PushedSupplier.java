@@ -19,7 +19,7 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /// The healthy instances of one service, which a watch keeps up to date. If none remains, the last
-/// ones stay for a grace period.
+/// ones that have only lost their agent stay for a grace period.
 ///
 /// The first call starts the watch. That blocks, so it runs on a thread that may, and calls that
 /// arrive meanwhile share the attempt. If it fails, they get its error rather than an empty list,

@@ -270,12 +270,18 @@ public abstract class HealthAndDiscoveryCases {
   }
 
   @Test
-  void aRouteOutlastsTheLossOfAllInstancesFromTheCatalog(ConsulClient consul) throws IOException {
+  void aRouteOutlastsTheLossOfTheAgent(ConsulClient consul) throws IOException {
     int port = serve(status(200));
-    Registration lost = consul.services().register(ServiceInstance.of("lost", HOST, port), OPTIONS);
+    String lost =
+        """
+        {"Node": "remote", "Address": "%s", "Service": {"Service": "lost", "Port": %d},
+         "Check": {"CheckID": "serfHealth", "Name": "agent", "Status": "passing"}}
+        """
+            .formatted(HOST, port);
+    consul.request("PUT", "/v1/catalog/register", lost);
     try (var gateway = start(GATEWAY)) {
       awaitRoute(gateway, "lost");
-      lost.close();
+      consul.request("PUT", "/v1/catalog/deregister", "{\"Node\": \"remote\"}");
       awaitHealthy(consul, "lost", 0);
       register(consul, "other", port);
       awaitRoute(gateway, "other");
