@@ -1,7 +1,6 @@
 package org.consulkv.runtime;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

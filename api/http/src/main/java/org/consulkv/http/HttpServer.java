@@ -2,7 +2,6 @@ package org.consulkv.http;
 
 import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 
-import org.consulkv.http.listener.Congestion;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -53,6 +52,7 @@ import org.consulkv.http.forward.RequestForwarder;
 import org.consulkv.http.keyvalue.kv.KvRoutes;
 import org.consulkv.http.keyvalue.session.SessionRoutes;
 import org.consulkv.http.keyvalue.txn.TxnRoutes;
+import org.consulkv.http.listener.Congestion;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;

@@ -1,13 +1,13 @@
 package org.consulkv.client;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Reads the keys whose checks all pass, including those without checks. A key that becomes
 /// unhealthy looks deleted, and one that recovers looks written.
@@ -134,7 +134,10 @@ public final class PassingKeys {
   public LoadBalancer balancer(String prefix, LoadBalancer.Options options) {
     Function<Json, List<ListedInstance>> parse =
         json ->
-            Kv.entries(json).stream().flatMap(entry -> instance(prefix, entry).stream()).map(it -> new ListedInstance(it, "", true)).toList();
+            Kv.entries(json).stream()
+                .flatMap(entry -> instance(prefix, entry).stream())
+                .map(it -> new ListedInstance(it, "", true))
+                .toList();
     String target = tree(Transport.requireText("the prefix", prefix));
     var source =
         new Watches.Source(reads, prefix, target, parse, departed -> mayServe(prefix, departed));

@@ -183,8 +183,8 @@ public final class Services {
 
   /// Reports the instances that should get calls, for the load balancer of a framework. These are
   /// the healthy ones with all the tags, as with [#watch]. But if none remains, those that have
-  /// only lost their agent stand in for them for the grace period, as in a [LoadBalancer], and the watch [is
-  /// stale][Watch#isStale].
+  /// only lost their agent stand in for them for the grace period, as in a [LoadBalancer], and the
+  /// watch [is stale][Watch#isStale].
   ///
   /// It shares its watch with the balancers of the service, and blocks for the first read if that
   /// is not running. In an outage, the last list remains valid. While you keep a reference to a

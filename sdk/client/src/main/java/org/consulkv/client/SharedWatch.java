@@ -1,14 +1,14 @@
 package org.consulkv.client;
 
-import java.util.HashSet;
-import java.util.function.UnaryOperator;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.consulkv.client.ConsulException.Kind;
 
 /// One watch of the instances of a service, for all balancers of a client. Tags are selected here
@@ -154,8 +154,9 @@ final class SharedWatch {
   /// Ignores case, as the agent does.
   private static List<ListedInstance> withTags(List<ListedInstance> all, Set<String> tags) {
     return all.stream()
-        .filter(
-            it -> tags.stream().allMatch(tag -> it.instance().tags().stream().anyMatch(tag::equalsIgnoreCase)))
+        .filter(it ->
+            tags.stream()
+                .allMatch(tag -> it.instance().tags().stream().anyMatch(tag::equalsIgnoreCase)))
         .toList();
   }
 

@@ -1,6 +1,5 @@
 package org.consulkv.client;
 
-import java.util.function.UnaryOperator;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.consulkv.client.ConsulException.Kind;
 import org.jspecify.annotations.Nullable;
 

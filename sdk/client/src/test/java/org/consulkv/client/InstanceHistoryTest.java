@@ -2,9 +2,9 @@ package org.consulkv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class InstanceHistoryTest {
@@ -16,7 +16,10 @@ class InstanceHistoryTest {
   private InstanceHistory history = InstanceHistory.EMPTY;
 
   private void update(long millis, ServiceInstance... healthy) {
-    history = history.then(Stream.of(healthy).map(it -> new ListedInstance(it, "n", true)).toList(), millis * 1_000_000);
+    history =
+        history.then(
+            Stream.of(healthy).map(it -> new ListedInstance(it, "n", true)).toList(),
+            millis * 1_000_000);
   }
 
   private List<ServiceInstance> candidatesAt(long millis) {

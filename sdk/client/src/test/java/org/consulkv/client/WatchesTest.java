@@ -134,8 +134,8 @@ class WatchesTest {
     assertThat(longGrace.take()).map(ServiceInstance::port).containsExactly(2);
   }
 
-  /// Answers blocking queries for any service. An instance with the port 1 has the tag `t1`.
-  /// An empty list is that of its node too, as if the agent had left.
+  /// Answers blocking queries for any service. An instance with the port 1 has the tag `t1`. An
+  /// empty list is that of its node too, as if the agent had left.
   ///
   /// Threading: guarded by its own lock; each connection has a thread.
   private static final class Agent {

@@ -114,7 +114,8 @@ record ConsulKvProperties(
   /// @param maxEjectionTime Time of the longest ejection.
   /// @param maxEjectionPercent Largest share of the instances of a service that is ejected at a
   ///   time, from 1 to 100. It always allows one.
-  /// @param emptyGracePeriod Time for which the last instances get calls after the loss of their agents.
+  /// @param emptyGracePeriod Time for which the last instances get calls after the loss of their
+  ///   agents.
   /// @param idleTimeout Time without a call after which the watch of a service stops; 0 for never.
   record Balancing(
       @DefaultValue("true") boolean enabled,

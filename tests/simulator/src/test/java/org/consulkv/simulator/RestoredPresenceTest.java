@@ -17,7 +17,8 @@ class RestoredPresenceTest {
   void theLossOfAnInstanceCounts() {
     restoreAndLeave(
         Request.put(
-            "/v1/agent/service/register?agentless", "{\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\"}}"),
+            "/v1/agent/service/register?agentless",
+            "{\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\"}}"),
         "/v1/agent/check/pass/service:web?agentless&presence",
         "/v1/health/service/web?passing");
   }

@@ -35,7 +35,14 @@ class WriteOrderTest {
           Node agent = operator.cluster().clients().getFirst();
           for (Possession.Kind kind : Possession.Kind.values()) {
             Possession thing = Possession.of(kind, operator);
-            operator.cluster().leader().orElseThrow().process().orElseThrow().process().pause(ofSeconds(2));
+            operator
+                .cluster()
+                .leader()
+                .orElseThrow()
+                .process()
+                .orElseThrow()
+                .process()
+                .pause(ofSeconds(2));
             fillQueue(operator, agent);
             try (HttpCall take = operator.open(agent, thing.take())) {
               operator.sleep(APART);

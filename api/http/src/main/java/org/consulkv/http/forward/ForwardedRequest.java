@@ -41,7 +41,16 @@ public record ForwardedRequest(
       Bytes body,
       long bodyLength,
       RequestOrigin origin) {
-    this(method, target, headers, body, bodyLength, origin, Optional.empty(), Duration.ZERO, Duration.ZERO);
+    this(
+        method,
+        target,
+        headers,
+        body,
+        bodyLength,
+        origin,
+        Optional.empty(),
+        Duration.ZERO,
+        Duration.ZERO);
   }
 
   /// The request for one call.

@@ -1,7 +1,5 @@
 package org.consulkv.http.forward;
 
-import org.consulkv.ports.rpc.RpcClient;
-import java.util.concurrent.TimeUnit;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
@@ -9,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -16,6 +15,7 @@ import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.ports.RequestTrace;
+import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;

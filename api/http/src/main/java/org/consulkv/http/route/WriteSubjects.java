@@ -19,14 +19,12 @@ public record WriteSubjects(Predicate<ApiRequest> mayGiveUp, Reader reader) {
   public interface Reader {
     /// @param request only for its path and parameters
     /// @param body null if it is too long to be examined
-    List<WriteSubject> read(ApiRequest request, byte @Nullable [] body)
-        throws JsonDecodeException;
+    List<WriteSubject> read(ApiRequest request, byte @Nullable [] body) throws JsonDecodeException;
   }
 
   /// For a route whose path and parameters name the subjects.
   public static WriteSubjects ofTarget(
-      Predicate<ApiRequest> mayGiveUp,
-      Function<ApiRequest, List<WriteSubject>> subjects) {
+      Predicate<ApiRequest> mayGiveUp, Function<ApiRequest, List<WriteSubject>> subjects) {
     return new WriteSubjects(mayGiveUp, (request, _) -> subjects.apply(request));
   }
 
@@ -39,8 +37,7 @@ public record WriteSubjects(Predicate<ApiRequest> mayGiveUp, Reader reader) {
 
   /// Call it on the event loop of the request.
   Supplier<List<WriteSubject>> of(ApiRequest request) {
-    byte[] body =
-        request.bodyBytes() > MAX_EXAMINED_BYTES ? null : request.exchange().body();
+    byte[] body = request.bodyBytes() > MAX_EXAMINED_BYTES ? null : request.exchange().body();
     return () -> {
       try {
         return reader.read(request, body);

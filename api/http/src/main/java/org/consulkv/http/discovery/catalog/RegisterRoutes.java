@@ -1,8 +1,5 @@
 package org.consulkv.http.discovery.catalog;
 
-import org.consulkv.server.format.json.JsonDecodeException;
-import org.consulkv.http.route.WriteSubjects;
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
@@ -11,12 +8,15 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.RegisterBody;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.operation.WriteSubject;
+import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -31,7 +31,8 @@ public record RegisterRoutes(String datacenter) {
         .mayHavePriority(RegisterRoutes::mayFailCheck)
         .orderedBy(
             WriteSubjects.ofBody(
-                RegisterRoutes::mayFailCheck, body -> WriteSubject.of(registration(body).command())))
+                RegisterRoutes::mayFailCheck,
+                body -> WriteSubject.of(registration(body).command())))
         .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
         .describe(
@@ -42,7 +43,8 @@ public record RegisterRoutes(String datacenter) {
         .at("/v1/catalog/deregister")
         .mayHavePriority(_ -> true)
         .orderedBy(
-            WriteSubjects.ofBody(_ -> true, body -> WriteSubject.of(deregistration(body).command())))
+            WriteSubjects.ofBody(
+                _ -> true, body -> WriteSubject.of(deregistration(body).command())))
         .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
         .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
@@ -88,10 +90,10 @@ public record RegisterRoutes(String datacenter) {
       throw ApiRequest.badRequest("Missing service ID"); // must not take the whole node out
     }
     return new Maintenance.Switch(
-            request.restText(),
-            service.orElse(""),
-            enable(request),
-            request.query().first(Parameter.REASON));
+        request.restText(),
+        service.orElse(""),
+        enable(request),
+        request.query().first(Parameter.REASON));
   }
 
   private void register(ApiRequest request) {

@@ -1,6 +1,5 @@
 package org.consulkv.http.keyvalue.kv;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -14,6 +13,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.server.keyvalue.kv.FilteredEntry;

@@ -1,6 +1,5 @@
 package org.consulkv.http.keyvalue.kv;
 
-import org.consulkv.http.route.WriteSubjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.SafetySnapshotHeader;
+import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;

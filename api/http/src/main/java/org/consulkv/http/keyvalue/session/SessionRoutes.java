@@ -1,6 +1,5 @@
 package org.consulkv.http.keyvalue.session;
 
-import org.consulkv.http.route.WriteSubjects;
 import java.util.List;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
@@ -8,6 +7,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.server.keyvalue.session.NodeChoice;

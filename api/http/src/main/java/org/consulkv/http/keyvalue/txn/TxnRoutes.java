@@ -1,8 +1,5 @@
 package org.consulkv.http.keyvalue.txn;
 
-import org.jspecify.annotations.Nullable;
-import org.consulkv.server.engine.operation.WriteSubject;
-import org.consulkv.http.route.WriteSubjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -18,10 +15,12 @@ import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.SafetySnapshotHeader;
+import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -32,6 +31,7 @@ import org.consulkv.server.keyvalue.txn.TxnResult;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.telemetry.metrics.Metrics.Sample;
+import org.jspecify.annotations.Nullable;
 
 /// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of
 /// reads.
@@ -44,7 +44,8 @@ public final class TxnRoutes {
       List.of("check-session\"", "unlock\"", "Node\"", "Service\"", "Check\"");
 
   /// Those of them that may give something up.
-  private static final List<String> RELEASE_WORDS = PRIORITY_WORDS.subList(1, PRIORITY_WORDS.size());
+  private static final List<String> RELEASE_WORDS =
+      PRIORITY_WORDS.subList(1, PRIORITY_WORDS.size());
 
   private static final int FIRST_PART_BYTES = 384;
 

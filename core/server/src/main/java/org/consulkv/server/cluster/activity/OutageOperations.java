@@ -3,7 +3,6 @@ package org.consulkv.server.cluster.activity;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TIME;
 
-import org.consulkv.server.engine.blocking.QueryEvaluator;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;

@@ -1,6 +1,5 @@
 package org.consulkv.server.discovery.agentless;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
@@ -174,7 +174,7 @@ public final class AgentlessOperations {
 
     @Override
     public List<WriteSubject> subjects() {
-return List.of(WriteSubject.removal(AgentlessNode.NAME, serviceId, checkId));
+      return List.of(WriteSubject.removal(AgentlessNode.NAME, serviceId, checkId));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.consulkv.server.discovery.agentless;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +22,7 @@ import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.NameValidator;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;

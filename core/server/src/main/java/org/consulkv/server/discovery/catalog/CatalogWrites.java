@@ -1,6 +1,5 @@
 package org.consulkv.server.discovery.catalog;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -10,6 +9,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Command;
@@ -51,7 +51,7 @@ public final class CatalogWrites {
       implements RetryableAction.WithoutResult {
     @Override
     public List<WriteSubject> subjects() {
-return automatic ? List.of() : WriteSubject.of(request);
+      return automatic ? List.of() : WriteSubject.of(request);
     }
 
     /// A deregistration and a failed check must get through, or a dead instance stays listed.

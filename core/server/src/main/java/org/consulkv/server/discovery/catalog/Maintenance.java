@@ -1,6 +1,5 @@
 package org.consulkv.server.discovery.catalog;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +10,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
@@ -95,7 +95,7 @@ public final class Maintenance {
 
     @Override
     public List<WriteSubject> subjects() {
-return List.of(WriteSubject.maintenance(node, serviceId, enable));
+      return List.of(WriteSubject.maintenance(node, serviceId, enable));
     }
 
     @Override

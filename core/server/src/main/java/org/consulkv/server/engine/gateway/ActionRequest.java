@@ -1,7 +1,5 @@
 package org.consulkv.server.engine.gateway;
 
-import org.consulkv.server.engine.operation.Engine;
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +19,10 @@ import org.consulkv.server.engine.log.ReplayedException;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package org.consulkv.server.engine.load;
 
-import org.consulkv.limits.caller.CallerId;
 import java.time.Duration;
 import java.util.function.IntFunction;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.queuing.WorkerThreads;

@@ -143,7 +143,9 @@ public record WriteSubject(String path, boolean isGivenUp) {
   /// Long names are shortened. Two that become equal only order their writes needlessly.
   private WriteSubject child(String name) {
     String part =
-        name.length() <= MAX_PART_CHARS ? name : name.substring(0, MAX_PART_CHARS) + name.hashCode();
+        name.length() <= MAX_PART_CHARS
+            ? name
+            : name.substring(0, MAX_PART_CHARS) + name.hashCode();
     return new WriteSubject(path + part.replace('/', '\0') + "/", isGivenUp);
   }
 }

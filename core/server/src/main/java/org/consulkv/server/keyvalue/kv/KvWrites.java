@@ -1,6 +1,5 @@
 package org.consulkv.server.keyvalue.kv;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;

@@ -1,6 +1,5 @@
 package org.consulkv.server.keyvalue.session;
 
-import org.consulkv.server.engine.operation.WriteSubject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AuditTrail;
@@ -11,6 +10,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
@@ -74,7 +74,7 @@ public final class SessionOperations {
   public record Destroy(String id) implements RetryableAction.WithoutResult {
     @Override
     public List<WriteSubject> subjects() {
-return List.of(WriteSubject.session(id).givenUp());
+      return List.of(WriteSubject.session(id).givenUp());
     }
 
     /// Others wait for its locks. The limit of its token has already counted its creation.

@@ -1,7 +1,7 @@
 package org.consulkv.server.keyvalue.txn;
 
 import static org.consulkv.server.engine.operation.WriteSubject.deletes;
-import org.consulkv.server.engine.operation.WriteSubject;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,6 +10,7 @@ import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.operation.RetryableAction;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
@@ -18,7 +19,6 @@ import org.consulkv.server.keyvalue.kv.ChangeMessage;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;

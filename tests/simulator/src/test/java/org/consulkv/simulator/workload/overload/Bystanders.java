@@ -3,13 +3,13 @@ package org.consulkv.simulator.workload.overload;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
-import org.consulkv.simulator.cluster.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consulkv.ports.Invariant;
+import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.http.HttpCall;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
@@ -117,7 +117,9 @@ final class Bystanders {
       try (HttpCall take = owner.open(owner.agent(), thing.take())) {
         owner.sleep(APART.multipliedBy(3));
         Node agent =
-            owner.random().chance(0.5) ? owner.agent() : owner.random().pick(owner.cluster().nodes());
+            owner.random().chance(0.5)
+                ? owner.agent()
+                : owner.random().pick(owner.cluster().nodes());
         givenUp = owner.send(agent, thing.giveUp(), PATIENT);
         take.await(PATIENT);
       }

@@ -22,9 +22,10 @@ public record Possession(Request take, Request giveUp, String read, String mark)
 
   /// Prepares the data of one that is not taken yet. Blocks in virtual time.
   public static Possession of(Kind kind, Caller owner) {
-    String name = "bystander-" + owner.name() + "-" + kind.ordinal();
+    String name = "bystander-" + owner.name() + "-" + kind;
     String passing = "/v1/health/service/" + name + "?passing";
-    String service = "{%s, \"Service\": {\"Service\": \"%s\", \"ID\": \"%<s\"}".formatted(NODE, name);
+    String service =
+        "{%s, \"Service\": {\"Service\": \"%s\", \"ID\": \"%<s\"}".formatted(NODE, name);
     Request register = Request.put("/v1/catalog/register", service + "}");
     Request agentless =
         Request.put(
@@ -39,8 +40,9 @@ public record Possession(Request take, Request giveUp, String read, String mark)
       }
       case TRANSACTION -> {
         String body =
-            "[{\"Service\": {\"Verb\": \"delete\", \"Node\": \"bystanders\", \"Service\": {\"ID\": \"%s\", \"Service\": \"%<s\"}}}]";
-        yield new Possession(register, Request.put("/v1/txn", body.formatted(name)), passing, name);
+            "[{\"Service\": {\"Verb\": \"delete\", \"Node\": \"bystanders\", \"Service\": {\"ID\":"
+                + " \"%s\", \"Service\": \"%<s\"}}}]".formatted(name);
+        yield new Possession(register, Request.put("/v1/txn", body), passing, name);
       }
       case CHECK -> {
         String body =
