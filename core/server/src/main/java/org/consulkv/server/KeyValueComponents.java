@@ -9,6 +9,7 @@ import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.keyvalue.keycheck.CriticalKeyReaper;
+import org.consulkv.server.keyvalue.keycheck.SilentAgents;
 import org.consulkv.server.keyvalue.kv.KvMaintenance;
 import org.consulkv.server.keyvalue.kv.LockDelays;
 import org.consulkv.server.keyvalue.kv.SyncProposer;
@@ -27,6 +28,7 @@ final class KeyValueComponents {
   final EndedSessions endedSessions;
   final TombstoneReaper reaper;
   final CriticalKeyReaper keyReaper;
+  final SilentAgents silentAgents;
   final KvMaintenance maintenance;
 
   KeyValueComponents(
@@ -71,6 +73,7 @@ final class KeyValueComponents {
     keyReaper =
         new CriticalKeyReaper(
             writes, discovery.removals, store::snapshot, clock, timers, context.observer());
+    silentAgents = new SilentAgents(writes, store::snapshot, timers);
     maintenance =
         new KvMaintenance(
             writes, store::snapshot, clock, timers, guard, syncs, config.limits().history());
@@ -82,6 +85,7 @@ final class KeyValueComponents {
         .provide(LockDelays.class, lockDelays)
         .provide(Transactions.class, transactions)
         .provide(Sessions.class, sessions)
+        .provide(SilentAgents.class, silentAgents)
         .provide(SyncProposer.class, syncs);
   }
 }

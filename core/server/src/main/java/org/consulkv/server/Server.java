@@ -116,6 +116,7 @@ public final class Server implements AutoCloseable {
         .addTimed("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
         .addTimed("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)
+        .addTimed("silent_agents", keyValue.silentAgents::start, keyValue.silentAgents::stop)
         .addTimed(
             "agentless_reaper", discovery.instanceReaper::start, discovery.instanceReaper::stop)
         .add("agentless_log", discovery.agentlessLog::start, discovery.agentlessLog::stop)

@@ -164,6 +164,7 @@ public final class KeyCheckRunner implements AutoCloseable {
       return;
     }
     running.put(check.id(), definition);
+    results.expect(check.id());
     runners.start(definition, spread, client.resumedStatus(check.id()).orElse(null));
   }
 

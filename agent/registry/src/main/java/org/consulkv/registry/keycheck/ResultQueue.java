@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /// Sends the results of checks to the servers in batches, one at a time. A new status is sent at
 /// once, and new output alone is deferred. All results are repeated periodically, because a late
-/// report may have replaced them; servers log only those that differ.
+/// report may have replaced them; servers log only those that differ. The repetition also shows
+/// the leader that the checks still run, so it is an empty report while they have no result yet.
 ///
 /// Threading: guarded by its own lock, which is not held during calls of the client.
 final class ResultQueue implements AutoCloseable {
@@ -56,6 +57,12 @@ final class ResultQueue implements AutoCloseable {
   /// Completes, and is replaced, after each report that leaves no excess backlog.
   private CompletableFuture<Void> room = new CompletableFuture<>();
 
+  /// The ids of the checks that run.
+  private final Set<String> expected = new HashSet<>();
+
+  /// Whether the next report is sent even if it has no results.
+  private boolean due;
+
   private boolean sending;
   private boolean failing;
   private @Nullable Scheduled repetition;
@@ -68,10 +75,16 @@ final class ResultQueue implements AutoCloseable {
     this.deferrals = deferrals;
   }
 
+  /// Records that a check has started.
+  synchronized void expect(String id) {
+    expected.add(id);
+    schedule(DELAY);
+  }
+
   synchronized void add(CheckResult result) {
     String id = result.ownId();
     if (once.contains(id)) {
-      remove(id);
+      forget(id);
     }
     CheckResult last = published.get(id);
     if (result.equals(last)) {
@@ -103,6 +116,11 @@ final class ResultQueue implements AutoCloseable {
 
   /// Drops the results of a check that has stopped.
   synchronized void remove(String id) {
+    expected.remove(id);
+    forget(id);
+  }
+
+  private void forget(String id) {
     deferrals.cancel(id);
     deferred.remove(id);
     published.remove(id);
@@ -125,6 +143,7 @@ final class ResultQueue implements AutoCloseable {
 
   private synchronized void repeat() {
     repetition = null;
+    due = !expected.isEmpty();
     sendAll();
   }
 
@@ -135,10 +154,10 @@ final class ResultQueue implements AutoCloseable {
   }
 
   private void schedule(Duration delay) {
-    if (repetition == null && !published.isEmpty()) {
+    if (repetition == null && !(published.isEmpty() && expected.isEmpty())) {
       repetition = timers.after(randomSource.around(REPEAT_INTERVAL), this::repeat);
     }
-    if (!sending && !unsent.isEmpty()) {
+    if (!sending && (due || !unsent.isEmpty())) {
       sending = true;
       timers.after(delay, this::send);
     }
@@ -146,7 +165,7 @@ final class ResultQueue implements AutoCloseable {
 
   private void send() {
     List<CheckResult> batch = takeBatch();
-    if (!batch.isEmpty()) {
+    if (batch != null) {
       AsyncErrors.whenDone(
           AsyncErrors.attempt(() -> client.report(batch)),
           (_, failure) -> {
@@ -168,7 +187,8 @@ final class ResultQueue implements AutoCloseable {
     awaited.complete(null); // without the lock, because the waiter calls the client
   }
 
-  private synchronized List<CheckResult> takeBatch() {
+  /// Returns null if there is nothing to send.
+  private synchronized @Nullable List<CheckResult> takeBatch() {
     List<CheckResult> batch = new ArrayList<>();
     int room = KeyCheckClient.MAX_OUTPUTS_LENGTH;
     while (!unsent.isEmpty()
@@ -178,8 +198,9 @@ final class ResultQueue implements AutoCloseable {
       batch.add(result);
       room -= result.output().length();
     }
-    sending = !batch.isEmpty();
-    return batch;
+    sending = due || !batch.isEmpty();
+    due = false;
+    return sending ? batch : null;
   }
 
   private synchronized void sent(List<CheckResult> batch, @Nullable Throwable failure) {
@@ -195,7 +216,7 @@ final class ResultQueue implements AutoCloseable {
       batch.stream()
           .map(CheckResult::ownId)
           .filter(id -> once.contains(id) && !unsent.contains(id))
-          .forEach(this::remove);
+          .forEach(this::forget);
     }
     failing = failure != null;
     schedule(failing ? randomSource.around(RETRY_PAUSE) : Duration.ZERO);
@@ -203,6 +224,8 @@ final class ResultQueue implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    expected.clear();
+    due = false;
     List.copyOf(published.keySet()).forEach(this::remove);
     if (repetition != null) {
       repetition.cancel();

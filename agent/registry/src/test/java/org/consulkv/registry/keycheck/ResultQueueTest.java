@@ -27,6 +27,18 @@ class ResultQueueTest {
   }
 
   @Test
+  void reportsWithoutResultsWhileACheckHasNoneYet() {
+    queue.expect("a");
+    time.advance(ofMinutes(3));
+    assertThat(client.reports).hasSizeGreaterThan(1).allMatch(List::isEmpty);
+
+    queue.remove("a");
+    client.reports.clear();
+    time.advance(ofMinutes(3));
+    assertThat(client.reports).isEmpty();
+  }
+
+  @Test
   void sendsANewStatusAtOnceAndDefersNewOutput() {
     var otherOutput = new CheckResult("a", "critical", "timed out");
     List.of(OK, OK, FAILED, otherOutput).forEach(this::add);

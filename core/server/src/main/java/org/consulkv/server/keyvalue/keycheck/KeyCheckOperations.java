@@ -114,6 +114,7 @@ public final class KeyCheckOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
+      context.capability(SilentAgents.class).heard(node);
       List<CheckResult> changes = changes(context.snapshot());
       if (changes.isEmpty()) {
         return CompletableFuture.completedFuture(null);
