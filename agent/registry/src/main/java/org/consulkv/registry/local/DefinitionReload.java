@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
@@ -123,5 +124,21 @@ final class DefinitionReload {
         files.removeCheck(check.id());
       }
     }
+    saved.services().stream()
+        .filter(service -> !defined.contains(service.id()))
+        .forEach(service -> failUnreadableChecks(service, files));
+  }
+
+  /// Without its checks, a service would pass. An unreadable file does not name its service, so
+  /// this finds only the checks that have a default id.
+  private void failUnreadableChecks(LocalService service, RegistrationFiles files) {
+    String single = "service:" + service.id();
+    Stream<String> numbered =
+        Stream.iterate(1, number -> number + 1)
+            .map(number -> single + ":" + number)
+            .takeWhile(files::hasCheck);
+    Stream.concat(Stream.of(single).filter(files::hasCheck), numbered)
+        .filter(id -> state.check(id).isEmpty())
+        .forEach(id -> state.put(LocalCheck.unreadable(id, service)));
   }
 }

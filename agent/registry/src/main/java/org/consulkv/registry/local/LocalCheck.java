@@ -62,6 +62,17 @@ public record LocalCheck(
     return new LocalCheck(Maintenance.check(node, service, reason), null, token, Origin.REMOTE);
   }
 
+  /// Creates the critical check that stands for one whose saved file cannot be read.
+  static LocalCheck unreadable(String id, LocalService owner) {
+    Service service = owner.service();
+    Check check =
+        new Check(
+            service.node(), id, id, Check.CRITICAL, "", "", service.id(), service.name(),
+            service.tags(), "", "", "", 0, Check.Definition.NONE, 0, 0);
+    return new LocalCheck(check, null, owner.token(), Origin.REMOTE)
+        .unableToRun("its saved file is corrupt; register the service again");
+  }
+
   public String id() {
     return check.id();
   }

@@ -88,6 +88,11 @@ final class RegistrationFiles {
     return all(checks, file -> SavedJson.check(file, node));
   }
 
+  /// Whether the check has a file, even one that cannot be read.
+  boolean hasCheck(String id) {
+    return Files.exists(checks.resolve(name(id)));
+  }
+
   List<Heartbeat> heartbeats() {
     return all(heartbeats, file -> Optional.of(SavedJson.heartbeat(file)));
   }

@@ -143,6 +143,26 @@ class SavedStateTest {
   }
 
   @Test
+  void aServiceWhoseCheckCannotBeReadIsCriticalUntilItRegistersAgain() throws IOException {
+    String web = "{\"Name\":\"web\",\"Check\":{\"TTL\":\"30s\"}}";
+    agent().service(web);
+    agent().service("{\"Name\":\"db\",\"Checks\":[{\"TTL\":\"30s\"},{\"TTL\":\"1m\"}]}");
+    try (var files = Files.list(directory.resolve("checks"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.writeString(file, "{\"Check\":");
+      }
+    }
+
+    SimulatedAgent after = restarted(Definitions.NONE);
+    assertThat(after.state.checks())
+        .allMatch(it -> it.check().status().equals("critical"))
+        .extracting(LocalCheck::id)
+        .containsExactlyInAnyOrder("service:web", "service:db:1", "service:db:2");
+    after.service(web);
+    assertThat(after.registrations.heartbeat("service:web", CheckStatus.PASSING, "")).isTrue();
+  }
+
+  @Test
   void ignoresAChangedServiceUnlessItHasNoChecksum() throws IOException {
     agent().service("{\"Name\":\"web\",\"Port\":8080}");
     Path file;
