@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /// Sends the results of checks to the servers in batches, one at a time. A new status is sent at
 /// once, and new output alone is deferred. All results are repeated periodically, because a late
-/// report may have replaced them; servers log only those that differ. The repetition also shows
-/// the leader that the checks still run, so it is an empty report while they have no result yet.
+/// report may have replaced them; servers log only those that differ. The repetition also shows the
+/// leader that the checks still run, so it is an empty report while they have no result yet.
 ///
 /// Threading: guarded by its own lock, which is not held during calls of the client.
 final class ResultQueue implements AutoCloseable {

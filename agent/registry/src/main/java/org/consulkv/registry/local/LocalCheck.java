@@ -67,8 +67,22 @@ public record LocalCheck(
     Service service = owner.service();
     Check check =
         new Check(
-            service.node(), id, id, Check.CRITICAL, "", "", service.id(), service.name(),
-            service.tags(), "", "", "", 0, Check.Definition.NONE, 0, 0);
+            service.node(),
+            id,
+            id,
+            Check.CRITICAL,
+            "",
+            "",
+            service.id(),
+            service.name(),
+            service.tags(),
+            "",
+            "",
+            "",
+            0,
+            Check.Definition.NONE,
+            0,
+            0);
     return new LocalCheck(check, null, owner.token(), Origin.REMOTE)
         .unableToRun("its saved file is corrupt; register the service again");
   }
