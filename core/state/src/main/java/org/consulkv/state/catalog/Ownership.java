@@ -6,13 +6,19 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.WatchSet;
+import java.util.UUID;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /// The owner of a catalog entry or prepared query, which decides the permission that a change of
 /// the entry needs.
 ///
-/// @param node the node's name; empty for [Kind#NODE_ID] and [Kind#QUERY]
-/// @param id of the service, check, node or query; empty for [Kind#NODE]
+/// @param node the node's name; empty for [Kind#NODE_ID], [Kind#QUERY] and [Kind#LOCKS]
+/// @param id of the service, check, node, query or session; empty for [Kind#NODE]
 /// @param owner null if the entry does not exist
 public record Ownership(Kind kind, String node, String id, @Nullable String owner) {
 
@@ -30,7 +36,14 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
     QUERY,
     /// The caller may direct the probes of this node, or of the servers if the name is empty. It
     /// has no owner.
-    PROBES
+    PROBES,
+    /// The locks of a session, by its id. The owner is a hash of their keys.
+    LOCKS
+  }
+
+  /// See [Kind#LOCKS].
+  public static Ownership ofLocks(StateView state, SessionId session) {
+    return of(state, Kind.LOCKS, "", session.text());
   }
 
   /// See [Kind#PROBES].
@@ -47,6 +60,7 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
               Optional.ofNullable(state.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next())
                   .map(Node::name);
           case PROBES -> Optional.empty();
+          case LOCKS -> SessionId.parse(id).map(session -> hashOfLocks(state, session));
           case SERVICE -> serviceName(state, node, id);
           case CHECK ->
               state
@@ -58,6 +72,17 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
                   .map(query -> (query.isTemplate() ? "template:" : "query:") + query.name());
         };
     return new Ownership(kind, node, id, owner.orElse(null));
+  }
+
+  private static String hashOfLocks(StateView state, SessionId session) {
+    UUID hash = new UUID(0, 0);
+    TreeScan<KvEntry> locks = state.all(KvTable.SESSION, session, WatchSet.NONE);
+    for (KvEntry entry = locks.next(); entry != null; entry = locks.next()) {
+      hash =
+          UUID.nameUUIDFromBytes(
+              Bytes.utf8(hash.toString()).concat(entry.key().encoded()).shared());
+    }
+    return hash.toString();
   }
 
   /// A check keeps the old name of a service that was renamed.

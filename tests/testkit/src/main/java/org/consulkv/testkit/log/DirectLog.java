@@ -33,6 +33,7 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   private Optional<String> otherLeader = Optional.empty();
   private volatile boolean behind;
   private Supplier<CompletableFuture<Void>> catchUp = () -> CompletableFuture.completedFuture(null);
+  private @Nullable Bytes overtaking;
 
   public DirectLog(StateMachine<R> machine) {
     this.machine = machine;
@@ -106,11 +107,21 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
     failure = reason == null ? null : new LogException(reason, "as the test asked");
   }
 
+  /// Applies this command just before the next one that is proposed.
+  public synchronized void overtakeNext(Bytes command) {
+    overtaking = command;
+  }
+
   @Override
   public synchronized CompletableFuture<R> propose(Bytes command) {
     LogException refused = refusal();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused);
+    }
+    Bytes first = overtaking;
+    if (first != null) {
+      overtaking = null;
+      var _ = propose(first);
     }
     entries++;
     return CompletableFuture.completedFuture(machine.apply(List.of(command)).getFirst());

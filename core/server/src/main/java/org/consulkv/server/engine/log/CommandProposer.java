@@ -21,6 +21,10 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.store.CommandCodec;
+import java.util.stream.Stream;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.LockProtection;
 import org.jspecify.annotations.Nullable;
 
 /// Checks commands and proposes them to the replicated log. A committed command cannot be
@@ -70,6 +74,9 @@ public final class CommandProposer {
   /// Null unless the commands belong to a [WriteAttempt].
   private final @Nullable Tagging tagging;
 
+  /// Null unless [LockProtection] authorizes the commands.
+  private final @Nullable Caller onBehalfOf;
+
   private record Tagging(AttemptTag tag, Supplier<TermPosition> position) {
     Outcome requireOwnTerm(Outcome outcome) {
       if (outcome instanceof Outcome.OtherTerm) {
@@ -94,10 +101,11 @@ public final class CommandProposer {
     this.queue = queue;
     automatic = false;
     tagging = null;
+    onBehalfOf = null;
     paused = new AtomicReference<>();
   }
 
-  private CommandProposer(CommandProposer other, boolean automatic, @Nullable Tagging tagging) {
+  private CommandProposer(CommandProposer other, boolean automatic, @Nullable Tagging tagging, @Nullable Caller onBehalfOf) {
     snapshots = other.snapshots;
     memory = other.memory;
     upgrade = other.upgrade;
@@ -105,6 +113,7 @@ public final class CommandProposer {
     queue = other.queue;
     this.automatic = automatic;
     this.tagging = tagging;
+    this.onBehalfOf = onBehalfOf;
     paused = other.paused;
   }
 
@@ -112,13 +121,18 @@ public final class CommandProposer {
   /// for commands that agents repeat if their effect is lost. Unlike a client's write, such a
   /// command is no change that a conditional restore (`RestoreCommand.Copy`) has to preserve.
   public CommandProposer automatic() {
-    return new CommandProposer(this, true, tagging);
+    return new CommandProposer(this, true, tagging, onBehalfOf);
+  }
+
+  /// Returns a proposer whose [#propose] also fails if [LockProtection] denies the command.
+  public CommandProposer onBehalfOf(Caller caller) {
+    return new CommandProposer(this, automatic, tagging, caller);
   }
 
   /// Returns a proposer whose [#propose] logs the tag with each command, and fails with an
   /// [AttemptRefusedException] if one gets into an entry of another term.
   CommandProposer tagging(AttemptTag tag, Supplier<TermPosition> position) {
-    return new CommandProposer(this, automatic, new Tagging(tag, position));
+    return new CommandProposer(this, automatic, new Tagging(tag, position), onBehalfOf);
   }
 
   /// Whether the condition of [#pauseWhile] holds.
@@ -153,6 +167,36 @@ public final class CommandProposer {
   ///
   /// @param author identifies the caller; called at once if history is enabled
   public CompletableFuture<Outcome> propose(
+      Command command, CallerId caller, Supplier<Author> author, List<Ownership> owners) {
+    List<Ownership> locks;
+    try {
+      locks = authorizedLocks(command);
+    } catch (ApiException denied) {
+      return CompletableFuture.failedFuture(denied);
+    }
+    if (locks.isEmpty()) {
+      return checkAndSubmit(command, caller, author, owners);
+    }
+    Supplier<CompletableFuture<Outcome>> attempt =
+        () ->
+            checkAndSubmit(
+                command,
+                caller,
+                author,
+                Stream.concat(owners.stream(), authorizedLocks(command).stream()).toList());
+    // A caller that names owners repeats the command itself.
+    return owners.isEmpty()
+        ? AsyncErrors.attempt(() -> untilOwnersHold(attempt))
+        : AsyncErrors.attempt(attempt::get);
+  }
+
+  private List<Ownership> authorizedLocks(Command command) {
+    return onBehalfOf == null
+        ? List.of()
+        : LockProtection.authorize(onBehalfOf, snapshots.get(), command);
+  }
+
+  private CompletableFuture<Outcome> checkAndSubmit(
       Command command, CallerId caller, Supplier<Author> author, List<Ownership> owners) {
     Command logged = owners.isEmpty() ? command : new AuthorizedCommand(command, owners);
 

@@ -68,7 +68,7 @@ public final class Context {
   /// @param message the caller's reason for the change, or empty
   public CompletableFuture<Outcome> propose(Command command, String message) {
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
-        grants -> proposer.propose(command, caller.id(), author(message), grants);
+        grants -> proposer().propose(command, caller.id(), author(message), grants);
     return propose
         .apply(List.of())
         .thenCompose(outcome ->
@@ -114,7 +114,7 @@ public final class Context {
 
   /// For commands that [#propose] does not fit, such as those with conditions on owners.
   public CommandProposer proposer() {
-    return proposer;
+    return proposer.onBehalfOf(caller);
   }
 
   /// Has the latest state, which may be newer than [#snapshot].

@@ -11,12 +11,12 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
 import org.consulkv.state.agentless.AgentlessNode;
-import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOwner;
 import org.consulkv.state.session.SessionOwner.Scope;
+import org.consulkv.server.engine.permission.LockProtection;
 import org.consulkv.state.session.SessionQueries;
 
 /// The permissions for sessions that exist. Ids are as the client wrote them.
@@ -30,7 +30,8 @@ import org.consulkv.state.session.SessionQueries;
 ///
 /// - it has the creator's token, or one with the same rules;
 /// - it may write all services that the creator's rules named. If they named none, it may write all
-///   keys and prefixes of services that the creator could;
+///   keys and prefixes of services that the creator could. Tenants may share these rules, so it
+///   must also be able to [write the locked keys][LockProtection];
 /// - it may write the sessions of all nodes, as an operator does.
 ///
 /// A session has no stored owner if it was created without ACLs or before state version 4. In the
@@ -41,9 +42,6 @@ public final class SessionPermissions {
   private static final int MAX_SCOPES = 16;
 
   private static final int MAX_SCOPE_CHARS = 1_024;
-
-  /// Bounds the work for each request on a session without an owner.
-  private static final int MAX_TESTED_LOCKS = 64;
 
   private static final String SIDECAR = "-sidecar-proxy";
 
@@ -81,7 +79,7 @@ public final class SessionPermissions {
     return isRestricted(context)
         && SessionId.parse(id).isPresent()
         && find(context, id)
-            .map(session -> isVirtual(context, session) && ownerOf(context, session).isEmpty())
+            .map(session -> isVirtual(context, session) && !isCreator(context, session))
             .orElse(true);
   }
 
@@ -150,17 +148,22 @@ public final class SessionPermissions {
   }
 
   private static boolean isForeign(Context context, Session session) {
+    Caller caller = context.caller();
     return isVirtual(context, session)
-        && !ownerOf(context, session)
-            .map(owner -> isOwner(context.caller(), owner))
-            .orElseGet(() -> mayWriteLocks(context, session));
+        && !isCreator(context, session)
+        && !(ownerOf(context, session).map(owner -> hasScopes(caller, owner)).orElse(true)
+            && LockProtection.mayWriteLocks(caller, context.snapshot(), session));
   }
 
-  private static boolean isOwner(Caller caller, SessionOwner owner) {
-    return owner.accessor().equals(caller.accessor())
-        || owner.rulesDigest() == caller.authorizer().rulesDigest()
-        || (!owner.scopes().isEmpty()
-            && owner.scopes().stream().allMatch(scope -> caller.has(toWrite(scope))));
+  private static boolean isCreator(Context context, Session session) {
+    return ownerOf(context, session)
+        .filter(owner -> LockProtection.isCreator(context.caller(), owner))
+        .isPresent();
+  }
+
+  private static boolean hasScopes(Caller caller, SessionOwner owner) {
+    return !owner.scopes().isEmpty()
+        && owner.scopes().stream().allMatch(scope -> caller.has(toWrite(scope)));
   }
 
   private static Permission toWrite(Scope scope) {
@@ -172,11 +175,5 @@ public final class SessionPermissions {
     return scope.prefix()
         ? Permission.under(resource, Access.WRITE, scope.name())
         : Permission.of(resource, Access.WRITE, scope.name());
-  }
-
-  private static boolean mayWriteLocks(Context context, Session session) {
-    return context.snapshot().all(KvTable.SESSION, session.id(), WatchSet.NONE).stream()
-        .limit(MAX_TESTED_LOCKS)
-        .allMatch(entry -> context.caller().has(Permission.of(Access.WRITE, entry.key())));
   }
 }
