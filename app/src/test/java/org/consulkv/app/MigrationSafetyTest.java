@@ -19,6 +19,9 @@ import org.consulkv.cli.client.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A migration must not lose protections or data without notice.
@@ -72,8 +75,44 @@ class MigrationSafetyTest {
                   "-from=127.0.0.1:" + old.port,
                   "-from-token-file=" + token))
           .startsWith("1 ")
-          .contains("uses ACLs")
+          .contains("acl.enabled")
           .doesNotContain("Copied");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          default_policy = "deny"       |     | acl.default_policy differs
+          enable_key_list_policy = true |     | acl.enable_key_list_policy differs
+          down_policy = "deny"          | dc2 | datacenter differs
+          """)
+  void doesNotFollowIntoAClusterThatGrantsMore(
+      String oldSetting, @Nullable String datacenter, String reason) throws IOException {
+    Path token = Files.writeString(folder.resolve("token"), "root");
+    String acl = "acl { enabled = true, tokens { master = \"root\" } %s }\n";
+    String place = datacenter == null ? "" : "datacenter = \"" + datacenter + '"';
+    try (var old = new TestAgent(acl.formatted(oldSetting));
+        var next = new TestAgent(acl.formatted("") + place)) {
+      Await.until(() ->
+          old.get("/v1/acl/tokens?token=root").contains("Anonymous")
+              && next.get("/v1/acl/tokens?token=root").contains("Anonymous"));
+      assertThat(old.consul("kv", "put", "-token=root", "secret", "1")).startsWith("Success");
+
+      assertThat(
+              next.consul(
+                  "migrate",
+                  "follow",
+                  "-switch",
+                  "-overwrite",
+                  "-token=root",
+                  "-from=127.0.0.1:" + old.port,
+                  "-from-token-file=" + token))
+          .startsWith("1 ")
+          .contains("Refused", reason);
+      assertThat(next.get("/v1/kv/secret?token=root")).startsWith("404");
     }
   }
 

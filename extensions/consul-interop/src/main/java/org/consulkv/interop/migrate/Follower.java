@@ -78,15 +78,27 @@ final class Follower {
           "-from and -http-addr must belong to different clusters, but both have the leader "
               + leader);
     }
-    if (hasAccessControl(source, "old cluster in CONSUL_FROM_TOKEN")
-        && !hasAccessControl(target, "new cluster in CONSUL_HTTP_TOKEN")) {
-      throw new CommandError(
-          "The old cluster uses ACLs; enable them in the new one, or anyone could read the copy");
-    }
+    requireSameProtection();
     overwriting = overwrite;
     if (!overwrite && hasData(target)) {
       throw new CommandError(
           "The new cluster has keys or services; use -overwrite to replace its state");
+    }
+  }
+
+  /// Unlike a switch, following may lead into a cluster that protects more.
+  private void requireSameProtection() {
+    if (!hasAccessControl(source, "old cluster in CONSUL_FROM_TOKEN")) {
+      return;
+    }
+    AccessSettings old = AccessSettings.ofCluster(source);
+    List<String> lost =
+        old.lostIn(
+            hasAccessControl(target, "new cluster in CONSUL_HTTP_TOKEN")
+                ? AccessSettings.ofCluster(target)
+                : new AccessSettings(old.datacenter(), "", false));
+    if (!lost.isEmpty()) {
+      throw new CommandError(SwitchChecks.REFUSED + "\n  " + String.join("\n  ", lost));
     }
   }
 
@@ -166,6 +178,7 @@ final class Follower {
 
   private void upload(Supplier<InputStream> snapshot, long bytes) {
     selectToken();
+    requireSameProtection(); // an agent may have restarted with other settings
     try (Response response =
         target
             .put("/v1/snapshot/follow")

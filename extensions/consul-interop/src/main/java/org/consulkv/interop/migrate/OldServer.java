@@ -78,19 +78,18 @@ record OldServer(Client api, JsonObject self) {
   JsonObject settings() {
     JsonObject config = self.object("DebugConfig");
     // Later releases group these settings.
-    JsonObject acl = config.has("ACLDefaultPolicy") ? config : config.object("ACLResolverSettings");
     JsonObject tls = config.has("CertFile") ? config : config.object("TLS").object("InternalRPC");
-    boolean acls = config.isTrue("ACLsEnabled");
-    if (!tls.has("CertFile") || (acls && !acl.has("ACLDefaultPolicy"))) {
-      throw new CommandError(name() + " does not report its TLS and ACL settings");
+    if (!tls.has("CertFile")) {
+      throw new CommandError(name() + " does not report its TLS settings");
     }
-    String datacenter = self.object("Config").text("Datacenter");
+    AccessSettings access = AccessSettings.of(self);
+    String datacenter = access.datacenter();
     String primary = config.text("PrimaryDatacenter");
     return new JsonObject()
         .put("Datacenter", datacenter)
         .put("PrimaryDatacenter", primary.isEmpty() ? datacenter : primary)
-        .put("ACLPolicy", acls ? acl.text("ACLDefaultPolicy") : "")
-        .put("KeyListPolicy", acls && config.isTrue("ACLEnableKeyListPolicy"))
+        .put("ACLPolicy", access.policy())
+        .put("KeyListPolicy", access.restrictsKeyLists())
         .put(
             "GossipEncrypted",
             self.object("Stats").object("serf_lan").text("encrypted").equals("true"))

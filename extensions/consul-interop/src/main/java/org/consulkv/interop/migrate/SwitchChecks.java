@@ -23,12 +23,14 @@ final class SwitchChecks {
           Map.of(
               "Datacenter", "datacenter",
               "PrimaryDatacenter", "primary_datacenter",
-              "ACLPolicy", "acl.enabled or acl.default_policy",
-              "KeyListPolicy", "acl.enable_key_list_policy",
+              "ACLPolicy", AccessSettings.POLICY_KEY,
+              "KeyListPolicy", AccessSettings.KEY_LIST_KEY,
               "GossipEncrypted", "the use of encrypt",
               "Certificate", "the use of cert_file",
               "VerifyIncoming", "verify_incoming",
               "AutoEncrypt", "auto_encrypt.allow_tls"));
+
+  static final String REFUSED = "Refused, nothing was changed:";
 
   private static final int MAX_NAMED = 10;
 
@@ -113,7 +115,7 @@ final class SwitchChecks {
   /// @throws CommandError with all problems, if there is one
   void pass() {
     if (!problems.isEmpty()) {
-      var text = new StringBuilder("Refused, nothing was changed:");
+      var text = new StringBuilder(REFUSED);
       problems.forEach((problem, subjects) ->
           text.append("\n  ")
               .append(problem)
