@@ -24,6 +24,10 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.consulkv.server.engine.permission.LockProtection;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.slf4j.LoggerFactory;
 
 /// Makes the TTL checks of keys and of agentless instances critical when their heartbeats stop. The
@@ -131,6 +135,7 @@ public final class TtlMonitor {
   ///
   /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
   public CompletableFuture<Void> heartbeat(LeaderCheck check, Beat beat, Context context) {
+    var _ = authorizeLocks(check, beat, context);
     Term current = Objects.requireNonNullElseGet(term, this::beforeStart);
     try {
       return current.deadlines.heartbeat(check, beat, context).thenAccept(_ -> {});
@@ -139,6 +144,17 @@ public final class TtlMonitor {
         timers.after(Duration.ZERO, current.task::wake);
       }
     }
+  }
+
+  /// A failure ends the sessions that depend on the check, and so may the presence request that
+  /// replaces another.
+  private List<Ownership> authorizeLocks(LeaderCheck check, Beat beat, Context context) {
+    if (!beat.status().equals(Check.CRITICAL) && !beat.isOpening()) {
+      return List.of();
+    }
+    var failure = new CheckResult(check.id(), Check.CRITICAL, "");
+    return LockProtection.authorize(
+        context.caller(), state.get(), check.reporter().report(List.of(failure), ""));
   }
 
   /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It

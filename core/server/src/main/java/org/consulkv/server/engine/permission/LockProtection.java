@@ -112,10 +112,9 @@ public final class LockProtection {
           Stream.concat(
               register.service().stream().flatMap(service -> ofInstance(state, service.id())),
               register.checks().stream().flatMap(check -> ofCheck(state, check.id())));
-      // A presence request replaces that of the holder, and its loss fails the check.
       case AgentlessCommand.Report report ->
           report.results().stream()
-              .filter(it -> it.status().equals(Check.CRITICAL) || !report.presence().isEmpty())
+              .filter(it -> it.status().equals(Check.CRITICAL))
               .flatMap(it -> AgentlessCheck.find(state, it.ownId()).stream())
               .flatMap(check -> ofCheck(state, check.id()));
       case TxnCommand txn ->
