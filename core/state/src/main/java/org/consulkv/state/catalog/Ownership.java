@@ -1,16 +1,16 @@
 package org.consulkv.state.catalog;
 
 import java.util.Optional;
-import org.consulkv.state.StateView;
-import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
-import org.consulkv.state.query.QueryId;
-import org.consulkv.state.query.QueryQueries;
-import org.consulkv.state.radix.WatchSet;
 import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.query.QueryId;
+import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 

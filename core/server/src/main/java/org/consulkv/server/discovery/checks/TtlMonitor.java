@@ -19,15 +19,15 @@ import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.LockProtection;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.consulkv.server.engine.permission.LockProtection;
-import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.catalog.Check;
-import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.slf4j.LoggerFactory;
 
 /// Makes the TTL checks of keys and of agentless instances critical when their heartbeats stop. The

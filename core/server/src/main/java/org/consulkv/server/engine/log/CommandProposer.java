@@ -6,14 +6,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.LockProtection;
 import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
@@ -21,10 +25,6 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.store.CommandCodec;
-import java.util.stream.Stream;
-import org.consulkv.ports.AsyncErrors;
-import org.consulkv.server.engine.permission.Caller;
-import org.consulkv.server.engine.permission.LockProtection;
 import org.jspecify.annotations.Nullable;
 
 /// Checks commands and proposes them to the replicated log. A committed command cannot be
@@ -105,7 +105,11 @@ public final class CommandProposer {
     paused = new AtomicReference<>();
   }
 
-  private CommandProposer(CommandProposer other, boolean automatic, @Nullable Tagging tagging, @Nullable Caller onBehalfOf) {
+  private CommandProposer(
+      CommandProposer other,
+      boolean automatic,
+      @Nullable Tagging tagging,
+      @Nullable Caller onBehalfOf) {
     snapshots = other.snapshots;
     memory = other.memory;
     upgrade = other.upgrade;

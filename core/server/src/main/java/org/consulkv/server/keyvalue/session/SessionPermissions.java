@@ -7,6 +7,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.LockProtection;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
@@ -16,7 +17,6 @@ import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOwner;
 import org.consulkv.state.session.SessionOwner.Scope;
-import org.consulkv.server.engine.permission.LockProtection;
 import org.consulkv.state.session.SessionQueries;
 
 /// The permissions for sessions that exist. Ids are as the client wrote them.

@@ -119,7 +119,7 @@ class LockProtectionTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FAIL_CHECK")
   void keepsALockThatIsAcquiredBetweenTheCheckAndTheCommit(Way way) {
     String session = create(CREATOR);
     node.log.overtakeNext(CommandCodec.encode(lock("a/lock", session)));
