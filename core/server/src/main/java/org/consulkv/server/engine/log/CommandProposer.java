@@ -191,7 +191,7 @@ public final class CommandProposer {
     // A caller that names owners repeats the command itself.
     return owners.isEmpty()
         ? AsyncErrors.attempt(() -> untilOwnersHold(attempt))
-        : AsyncErrors.attempt(attempt::get);
+        : AsyncErrors.attempt(attempt);
   }
 
   private List<Ownership> authorizedLocks(Command command) {
