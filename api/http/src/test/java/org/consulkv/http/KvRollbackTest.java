@@ -123,8 +123,10 @@ class KvRollbackTest {
   void showsNoPreviewThatWouldIncludeAHiddenKey() {
     String token =
         api.token("key_prefix \"p/\" { policy = \"read\" } key \"p/b\" { policy = \"deny\" }");
+    long since = api.index();
+    send("PUT", "kv/p/a", "later");
     for (String scope : new String[] {"p/?recurse&", "p/b?", "p/a?"}) {
-      assertThat(api.send(token, "GET", "/v1/kv-rollback/" + scope + "at=" + good, "").status())
+      assertThat(api.send(token, "GET", "/v1/kv-rollback/" + scope + "at=" + since, "").status())
           .isEqualTo(scope.equals("p/a?") ? 200 : 403);
     }
   }

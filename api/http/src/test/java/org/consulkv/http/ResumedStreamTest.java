@@ -151,12 +151,12 @@ class ResumedStreamTest {
   }
 
   @Test
-  void replaysForANewTokenOnlyWhatTheHistoryCovers() throws IOException {
+  void replaysForANewWriterOnlyWhatTheHistoryCovers() throws IOException {
     long beforeHistory = writeAndDelete();
     var retention = new HistoryRetention(Duration.ofDays(1), 10, 1 << 20);
     api.server.writes().propose(new HistoryCommand.Configure(retention, 1)).join();
     long start = writeAndDelete();
-    String secret = api.token(READ);
+    String secret = api.token(READ.replace("read", "write"));
 
     assertThat(open(secret, CHANGES + "&index=" + beforeHistory).nextState()).isEmpty();
     assertThat(open(secret, CHANGES + "&index=" + start).next("put").has("Position")).isTrue();

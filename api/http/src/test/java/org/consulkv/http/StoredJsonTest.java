@@ -149,12 +149,18 @@ class StoredJsonTest {
         shown(SessionTable.TABLE, Session.class, SessionJson.SESSION::bytes, OWNER),
         shown(QueryTable.TABLE, PreparedQuery.class, QueryJson.QUERY::bytes),
         shown(AutopilotTable.TABLE, AutopilotConfig.class, AutopilotJson.CONFIG::bytes),
-        shown(AclTables.TOKENS, Token.class, it -> AclJson.TOKEN.without("Hash").bytes(view(it))),
-        shown(AclTables.POLICIES, Policy.class, AclJson.POLICY.without("Hash")::bytes),
+        shown(
+            AclTables.TOKENS,
+            Token.class,
+            it -> AclJson.TOKEN.without("Hash").bytes(view(it)),
+            "accessIndex"),
+        shown(
+            AclTables.POLICIES, Policy.class, AclJson.POLICY.without("Hash")::bytes, "accessIndex"),
         shown(
             AclTables.ROLES,
             Role.class,
-            it -> AclJson.ROLE.without("Hash").bytes(new RoleView(it, policies(it.grants())))),
+            it -> AclJson.ROLE.without("Hash").bytes(new RoleView(it, policies(it.grants()))),
+            "accessIndex"),
         shown(AclTables.AUTH_METHODS, AuthMethod.class, AclJson.AUTH_METHOD::bytes),
         shown(AclTables.BINDING_RULES, BindingRule.class, AclJson.BINDING_RULE::bytes));
   }
@@ -201,7 +207,7 @@ class StoredJsonTest {
             .toArray(String[]::new));
     assertRead(PreparedQuery.class, QueryJson.QUERY, "createIndex", "modifyIndex");
     assertRead(AutopilotConfig.class, AutopilotJson.CONFIG, "createIndex", "modifyIndex");
-    assertRead(Policy.class, AclJson.POLICY, "createIndex", "modifyIndex");
+    assertRead(Policy.class, AclJson.POLICY, "createIndex", "modifyIndex", "accessIndex");
     assertRead(AuthMethod.class, AclJson.AUTH_METHOD, "createIndex", "modifyIndex");
     assertRead(BindingRule.class, AclJson.BINDING_RULE, "createIndex", "modifyIndex");
   }

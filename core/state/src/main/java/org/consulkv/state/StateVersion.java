@@ -83,6 +83,10 @@ public final class StateVersion {
   /// A command can require that the locks of a session are those that were authorized. Since 2.3.0.
   public static final int AUTHORIZED_LOCKS = 5;
 
+  /// An edit of a token, role or policy that grants the same keeps the index of its last change of
+  /// access. Since 2.3.0.
+  public static final int ACCESS_INDEXES = 5;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own.
   public static final int OF_PREVIOUS_RELEASE = 4;

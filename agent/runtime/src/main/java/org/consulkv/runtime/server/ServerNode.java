@@ -45,6 +45,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ForwarderMonitor;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.cluster.operator.UploadedSnapshot;
 import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.peer.ServerReport;
@@ -115,6 +116,7 @@ public record ServerNode(
           LostStateCheck.requireUsable(data);
           ServerMetadataFile.requireRecent(
               data, config.raft().rejoinAgeMax(), dependencies.clock().now());
+          UploadedSnapshot.deleteLeftovers(config.process().spool());
         });
     drivers.network().requireFree(bind, number);
     ProcessResources.Pools pools = dependencies.resources().pools();

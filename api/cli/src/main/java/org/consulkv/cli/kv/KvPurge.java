@@ -26,7 +26,8 @@ public final class KvPurge extends ClientCommand {
         The current value stays, so overwrite or delete a leaked secret first. KEY is an
         exact name, not a prefix. The token needs key:write and operator:write.
 
-        Backups keep the values. The command lists those that the servers have saved.
+        Each running server deletes the values from its disk within a minute. Backups
+        keep them. The command lists those that the servers have saved.
         """,
         "consul kv purge secrets/password");
   }
@@ -37,6 +38,7 @@ public final class KvPurge extends ClientCommand {
     Object result =
         client.put("/v1/kv-purge/" + PercentEncoding.key(key)).param("details", "").sendOk().json();
     terminal.print("Success! Purged the previous values of: " + key);
+    terminal.print("Servers delete them from their disks within a minute, or when they are back.");
     printBackups(
         result instanceof JsonObject known ? known.objects("Backups") : List.of(), terminal);
     if (key.endsWith("/")) {

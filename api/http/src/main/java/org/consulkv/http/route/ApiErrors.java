@@ -118,6 +118,7 @@ public final class ApiErrors {
               EXCLUDED,
               UNKNOWN_TOKEN,
               UNVERIFIED_TOKEN,
+              BEFORE_ACCESS,
               BLOCKED,
               ACL_DISABLED,
               DISABLED,
@@ -150,7 +151,7 @@ public final class ApiErrors {
     return switch (kind) {
       case BAD_REQUEST, DISABLED, UPGRADE_PENDING, TLS_REQUIRED -> 400;
       case ACL_DISABLED -> 401;
-      case FORBIDDEN, UNKNOWN_TOKEN, UNVERIFIED_TOKEN, BLOCKED -> 403;
+      case FORBIDDEN, UNKNOWN_TOKEN, UNVERIFIED_TOKEN, BEFORE_ACCESS, BLOCKED -> 403;
       case NOT_FOUND -> 404;
       case CONFLICT, LOCKED -> 409;
       case MISDIRECTED -> 421;

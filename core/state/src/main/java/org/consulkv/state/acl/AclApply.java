@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.state.Index;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
@@ -103,9 +104,23 @@ public final class AclApply {
           case BindingRule rule -> missingMethod(txn, rule.authMethod());
           case Token _, AuthMethod _ -> "";
         };
-    return conflict.isEmpty()
-        ? store(txn, given.withIndexes(before.get().createIndex(), txn.index()))
-        : new Outcome.Failed(conflict);
+    return conflict.isEmpty() ? store(txn, successor(txn, given)) : new Outcome.Failed(conflict);
+  }
+
+  /// Gives an entry the indexes with which it replaces its stored version, if there is one.
+  private static AclEntry successor(Transaction txn, AclEntry given) {
+    AclEntry before = existing(txn, given).orElse(null);
+    AclEntry next =
+        given.withIndexes(before == null ? txn.index() : before.createIndex(), txn.index());
+    if (before == null || txn.version() < StateVersion.ACCESS_INDEXES) {
+      return next;
+    }
+    return switch (next) {
+      case Token token -> token.following((Token) before);
+      case Policy policy -> policy.following((Policy) before);
+      case Role role -> role.following((Role) before);
+      case AuthMethod _, BindingRule _ -> next;
+    };
   }
 
   private static Outcome replicate(Transaction txn, AclCommand.Replicate changes) {
@@ -115,7 +130,7 @@ public final class AclApply {
         .deletedPolicies()
         .forEach(id -> delete(txn, AclTables.POLICIES, AclTables.POLICY_ID, id));
     for (AclEntry entry : changes.entries()) {
-      long created = existing(txn, entry).map(AclEntry::createIndex).orElse(txn.index());
+      AclEntry next = successor(txn, entry);
       switch (entry) {
         case Token token -> {
           txn.first(AclTables.SECRET, token.secret())
@@ -127,7 +142,7 @@ public final class AclApply {
         case Role role -> delete(txn, AclTables.ROLES, AclTables.ROLE_NAME, role.name());
         case AuthMethod _, BindingRule _ -> {} // Their only unique key is the primary key.
       }
-      store(txn, entry.withIndexes(created, txn.index()));
+      store(txn, next);
     }
     return new AclOutcome.Replicated();
   }

@@ -10,7 +10,18 @@ public sealed interface AclEntry permits Token, Policy, Role, AuthMethod, Bindin
 
   long modifyIndex();
 
-  /// The same entry with these indexes.
+  /// The index of the last change of what it grants, if later edits have left that as it was;
+  /// otherwise 0. Only applying a command sets it.
+  default long accessIndex() {
+    return 0;
+  }
+
+  /// An index since which it has granted the same.
+  default long lastGrantChange() {
+    return accessIndex() == 0 ? modifyIndex() : accessIndex();
+  }
+
+  /// The same entry with these indexes, and without an [#accessIndex].
   AclEntry withIndexes(long created, long modified);
 
   /// A digest (SHA-256) of the content: equal for equal entries, whenever they were written. A

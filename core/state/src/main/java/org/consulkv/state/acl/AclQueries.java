@@ -143,14 +143,15 @@ public final class AclQueries {
         Math.max(view.lastIndex(AclTables.POLICIES), view.lastIndex(AclTables.ROLES)));
   }
 
-  /// An index since which neither the token nor its roles and policies have changed. The deletion
-  /// of a role or policy leaves no row, so the last change of its table stands for it.
+  /// An index since which neither the token nor its roles and policies have changed what they
+  /// grant. The deletion of a role or policy leaves no row, so the last change of its table stands
+  /// for it.
   public static long lastChange(StateView view, Token token) {
-    long last = Math.max(token.modifyIndex(), lastChange(view, token.grants()));
+    long last = Math.max(token.lastGrantChange(), lastChange(view, token.grants()));
     for (AclId id : token.roles()) {
       long changed =
           view.first(AclTables.ROLE_ID, id, WatchSet.NONE)
-              .map(role -> Math.max(role.modifyIndex(), lastChange(view, role.grants())))
+              .map(role -> Math.max(role.lastGrantChange(), lastChange(view, role.grants())))
               .orElse(view.lastIndex(AclTables.ROLES));
       last = Math.max(last, changed);
     }
@@ -162,7 +163,7 @@ public final class AclQueries {
     for (AclId id : grants.policies()) {
       long changed =
           view.first(AclTables.POLICY_ID, id, WatchSet.NONE)
-              .map(Policy::modifyIndex)
+              .map(Policy::lastGrantChange)
               .orElse(view.lastIndex(AclTables.POLICIES));
       last = Math.max(last, changed);
     }

@@ -7,6 +7,7 @@ import java.util.UUID;
 ///
 /// @param rules in HCL or JSON, as the operator wrote them
 /// @param datacenters where it is valid; empty for everywhere
+/// @param accessIndex see [AclEntry#accessIndex]
 public record Policy(
     AclId id,
     String name,
@@ -14,7 +15,8 @@ public record Policy(
     String rules,
     List<String> datacenters,
     long createIndex,
-    long modifyIndex)
+    long modifyIndex,
+    long accessIndex)
     implements AclEntry {
 
   /// The id of the policy that allows everything.
@@ -58,6 +60,17 @@ public record Policy(
     datacenters = List.copyOf(datacenters);
   }
 
+  public Policy(
+      AclId id,
+      String name,
+      String description,
+      String rules,
+      List<String> datacenters,
+      long createIndex,
+      long modifyIndex) {
+    this(id, name, description, rules, datacenters, createIndex, modifyIndex, 0);
+  }
+
   /// The policy that allows everything, as it is created.
   public static Policy globalManagement() {
     return new Policy(
@@ -91,6 +104,21 @@ public record Policy(
   /// The same policy with other rules.
   public Policy withRules(String other) {
     return new Policy(id, name, description, other, datacenters, createIndex, modifyIndex);
+  }
+
+  /// This policy as the successor of another version.
+  Policy following(Policy before) {
+    return rules.equals(before.rules) && datacenters.equals(before.datacenters)
+        ? new Policy(
+            id,
+            name,
+            description,
+            rules,
+            datacenters,
+            createIndex,
+            modifyIndex,
+            before.lastGrantChange())
+        : this;
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param legacyRules rules in the syntax of Consul before 1.4, of a token that was created then;
 ///   empty for all others
 /// @param expirationTime when it stops being valid; null if it does not expire
+/// @param accessIndex see [AclEntry#accessIndex]
 public record Token(
     AclId accessor,
     String secret,
@@ -28,7 +29,8 @@ public record Token(
     Instant createTime,
     @Nullable Instant expirationTime,
     long createIndex,
-    long modifyIndex)
+    long modifyIndex,
+    long accessIndex)
     implements AclEntry {
 
   /// The accessor of the token of callers that send none.
@@ -39,6 +41,35 @@ public record Token(
 
   public Token {
     roles = List.copyOf(roles);
+  }
+
+  public Token(
+      AclId accessor,
+      String secret,
+      String description,
+      List<AclId> roles,
+      Grants grants,
+      boolean local,
+      String authMethod,
+      String legacyRules,
+      Instant createTime,
+      @Nullable Instant expirationTime,
+      long createIndex,
+      long modifyIndex) {
+    this(
+        accessor,
+        secret,
+        description,
+        roles,
+        grants,
+        local,
+        authMethod,
+        legacyRules,
+        createTime,
+        expirationTime,
+        createIndex,
+        modifyIndex,
+        0);
   }
 
   /// The token of callers that send none, as it is created. It has no permissions of its own.
@@ -68,15 +99,25 @@ public record Token(
 
   /// The same token with another secret.
   Token withSecret(String other) {
-    return copy(other, createIndex, modifyIndex);
+    return copy(other, createIndex, modifyIndex, accessIndex);
   }
 
   @Override
   public Token withIndexes(long created, long modified) {
-    return copy(secret, created, modified);
+    return copy(secret, created, modified, 0);
   }
 
-  private Token copy(String newSecret, long created, long modified) {
+  /// This token as the successor of another version.
+  Token following(Token before) {
+    boolean grantsSame =
+        secret.equals(before.secret)
+            && roles.equals(before.roles)
+            && grants.equals(before.grants)
+            && legacyRules.equals(before.legacyRules);
+    return grantsSame ? copy(secret, createIndex, modifyIndex, before.lastGrantChange()) : this;
+  }
+
+  private Token copy(String newSecret, long created, long modified, long access) {
     return new Token(
         accessor,
         newSecret,
@@ -89,7 +130,8 @@ public record Token(
         createTime,
         expirationTime,
         created,
-        modified);
+        modified,
+        access);
   }
 
   /// Without the secret: this text may get into logs.

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
@@ -86,15 +87,33 @@ public final class HistoryQueries {
     return count > limit;
   }
 
+  /// Whether a change of any key is retained from after the first index up to the second.
+  public static boolean hasChangeBetween(StateView view, long after, long upTo) {
+    TreeScan<UndoRecord> log = view.everything(HistoryTables.LOG, WatchSet.NONE);
+    log.skipTo(Index.sequenceKey(after + 1));
+    UndoRecord next = log.next();
+    return next != null && next.index() <= upTo;
+  }
+
   /// The versions of a key, the newest first.
   public static List<Version> versions(StateView view, Key key, int limit) {
+    return versions(view, key, limit, 0);
+  }
+
+  /// The value that the key had at the index `since`, and its later versions, the newest first.
+  public static List<Version> versions(StateView view, Key key, int limit, long since) {
     requireEnabled(view);
     List<Version> versions = new ArrayList<>();
     KvEntry entry = KvApply.entry(view, key).orElse(null);
     for (UndoRecord change = newest(view, key, entry);
         change != null && versions.size() < limit;
         change = previous(view, change)) {
-      versions.add(version(change, entry));
+      if (entry != null || change.index() > since) {
+        versions.add(version(change, entry));
+      }
+      if (change.index() <= since) {
+        return versions;
+      }
       entry = change.before();
     }
     if (entry != null && versions.size() < limit) {
@@ -104,14 +123,24 @@ public final class HistoryQueries {
   }
 
   /// The retained changes of the wanted keys with a prefix: the newest first, and those of one
-  /// command in the order of their keys. It visits the whole history once.
+  /// command in the order of their keys. It visits the whole history twice.
+  ///
+  /// @param since the index of a key up to which only the change counts that wrote its value then
   public static List<KeyVersion> changesUnder(
-      StateView view, Key prefix, Predicate<Key> wanted, int limit) {
+      StateView view, Key prefix, Predicate<Key> wanted, ToLongFunction<Key> since, int limit) {
     requireEnabled(view);
+    Predicate<Key> isListed = key -> key.encoded().startsWith(prefix.encoded()) && wanted.test(key);
+    Map<Key, UndoRecord> lastUpToSince = new HashMap<>();
+    TreeScan<UndoRecord> all = view.everything(HistoryTables.LOG, WatchSet.NONE);
+    for (UndoRecord change = all.next(); change != null; change = all.next()) {
+      if (isListed.test(change.key()) && change.index() <= since.applyAsLong(change.key())) {
+        lastUpToSince.put(change.key(), change);
+      }
+    }
     Deque<UndoRecord> latest = new ArrayDeque<>();
     TreeScan<UndoRecord> log = view.everything(HistoryTables.LOG, WatchSet.NONE);
     for (UndoRecord change = log.next(); change != null; change = log.next()) {
-      if (change.key().encoded().startsWith(prefix.encoded()) && wanted.test(change.key())) {
+      if (isListed.test(change.key()) && !isObsolete(change, lastUpToSince.get(change.key()))) {
         latest.addFirst(change);
         if (latest.size() > limit) {
           latest.removeLast();
@@ -129,6 +158,12 @@ public final class HistoryQueries {
         Comparator.comparingLong((KeyVersion it) -> -it.version().index())
             .thenComparing(KeyVersion::key));
     return versions;
+  }
+
+  /// Whether a change has left nothing that still existed after another one of its key.
+  private static boolean isObsolete(UndoRecord change, @Nullable UndoRecord other) {
+    return other != null
+        && (change.index() < other.index() || (change.index() == other.index() && other.deleted()));
   }
 
   private static Version version(UndoRecord change, @Nullable KvEntry after) {
@@ -258,7 +293,7 @@ public final class HistoryQueries {
   }
 
   /// Requires that the history had started at the index, and was not pruned beyond it.
-  static void requireRetained(StateView view, long index) {
+  public static void requireRetained(StateView view, long index) {
     if (index < requireEnabled(view).startIndex()) {
       throw new HistoryUnavailableException(Reason.NOT_RETAINED);
     }

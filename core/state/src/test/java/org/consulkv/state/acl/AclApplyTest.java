@@ -81,9 +81,9 @@ class AclApplyTest {
   void keepsTheCreateIndexInUpdates() {
     driver.apply(new Create(policy(1, "a")));
     long created = driver.index();
-    driver.apply(new Update(policy(1, "b")));
+    driver.apply(new Update(policy(1, "b").withRules("")));
     assertThat(AclQueries.policy(driver.store.snapshot(), WatchSet.NONE, "b").value())
-        .contains(policy(1, "b").withIndexes(created, driver.index()));
+        .contains(policy(1, "b").withRules("").withIndexes(created, driver.index()));
     assertThat(AclQueries.policy(driver.store.snapshot(), WatchSet.NONE, "a").value()).isEmpty();
   }
 
@@ -208,10 +208,24 @@ class AclApplyTest {
     long created = driver.index();
 
     driver.apply(
+        new AclCommand.Replicate(
+            List.of(policy(1, "b").withRules("")), List.of(), List.of(), List.of()));
+
+    assertThat(AclQueries.policy(driver.store.snapshot(), WatchSet.NONE, id(1)).value())
+        .contains(policy(1, "b").withRules("").withIndexes(created, driver.index()));
+  }
+
+  @Test
+  void aReplicatedRenameIsNoChangeOfWhatAPolicyGrants() {
+    driver.apply(new Create(policy(1, "a")));
+    long created = driver.index();
+
+    driver.apply(
         new AclCommand.Replicate(List.of(policy(1, "b")), List.of(), List.of(), List.of()));
 
     assertThat(AclQueries.policy(driver.store.snapshot(), WatchSet.NONE, id(1)).value())
-        .contains(policy(1, "b").withIndexes(created, driver.index()));
+        .map(Policy::lastGrantChange)
+        .contains(created);
   }
 
   /// The token has the policy 8, and through its role 9 the policy 7.
@@ -227,9 +241,9 @@ class AclApplyTest {
 
     for (AclCommand change :
         List.of(
-            new Update(policy(8, "b")),
-            new Update(policy(7, "a")),
-            new Update(role),
+            new Update(policy(8, "b").withRules("")),
+            new Update(policy(7, "a").withRules("")),
+            new Update(new Role(id(9), "r", "", Grants.of(id(7), id(2)), 0, 0)),
             new DeletePolicy(id(7)),
             new AclCommand.DeleteRole(id(9)),
             new DeletePolicy(id(8)))) {

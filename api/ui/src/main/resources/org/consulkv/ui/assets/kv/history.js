@@ -48,7 +48,7 @@ export function loadedHistory(live, show, none) {
         To compare and roll back versions, add this to the configuration of each server and restart them one by one:
       </p>
       <pre class="output">kv_history { enabled = true }</pre>
-      <p>Changes are recorded from then on. A token that may read a key may also read its previous values.</p>
+      <p>Changes are recorded from then on. A token that may write a key may also read all its previous values.</p>
     </div>`;
   }
   const missing = html`<div class="card empty">

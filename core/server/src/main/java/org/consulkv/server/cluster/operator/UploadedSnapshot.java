@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 /// Threading: confined to the thread that restores it.
 public final class UploadedSnapshot implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UploadedSnapshot.class);
+  private static final String PREFIX = "restore";
+  private static final String SUFFIX = ".state";
   private static final int SMALL_FILE_BYTES = 1 << 20;
   private static final int MAX_FILES = 64;
 
@@ -49,6 +51,21 @@ public final class UploadedSnapshot implements AutoCloseable {
     this.state = state;
   }
 
+  /// Deletes the files that a crash has left, because no purge reaches their values. Call it before
+  /// the server starts, and only for a directory that no other process uses.
+  public static void deleteLeftovers(Path spool) {
+    if (Files.isDirectory(spool)) {
+      try (var files = Files.newDirectoryStream(spool, PREFIX + "*" + SUFFIX)) {
+        files.forEach(UploadedSnapshot::delete);
+      } catch (IOException e) {
+        LOG.atWarn()
+            .addKeyValue("directory", spool)
+            .addKeyValue("error", e)
+            .log("failed to list temporary files, delete them manually");
+      }
+    }
+  }
+
   /// @param spool directory for the temporary file
   /// @throws ApiException if the archive is invalid or damaged
   static UploadedSnapshot receive(InputStream in, Path spool) {
@@ -60,7 +77,7 @@ public final class UploadedSnapshot implements AutoCloseable {
     Path file;
     try {
       Files.createDirectories(spool);
-      file = Files.createTempFile(spool, "restore", ".state");
+      file = Files.createTempFile(spool, PREFIX, SUFFIX);
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.STORAGE, "failed to create a temporary file in " + spool + ": " + e, e);

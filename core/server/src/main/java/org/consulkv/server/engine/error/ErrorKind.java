@@ -46,6 +46,8 @@ public enum ErrorKind {
   UNKNOWN_TOKEN,
   /// The token may be valid, but no server can check it now.
   UNVERIFIED_TOKEN,
+  /// The request needs a value that was replaced before its token, which may only read, had access.
+  BEFORE_ACCESS,
   /// The agent's configuration forbids the request, whatever its token.
   BLOCKED,
   /// The request is about access control, which is off.

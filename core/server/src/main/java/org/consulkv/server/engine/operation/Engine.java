@@ -15,6 +15,7 @@ import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.log.WriteAttempts;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.PastAccess;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Snapshot;
@@ -116,7 +117,12 @@ public final class Engine {
       Caller caller, Read<T> read, ResultEncoder<T, R> encoder, long reservedIndex) {
     Authorizer rules = caller.authorizer();
     return new FilteredQuery<>(
-        read, read.filter().passesAll().test(rules) ? null : rules, encoder, reservedIndex, this);
+        read,
+        read.filter().passesAll().test(rules) ? null : rules,
+        read.readsPast() ? PastAccess.of(caller) : null,
+        encoder,
+        reservedIndex,
+        this);
   }
 
   public OvertakenWrites overtaken() {

@@ -4,6 +4,7 @@ import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.PastAccess;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Reservation;
@@ -15,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// Equal instances have equal results.
 ///
 /// @param restriction null for all callers that get the whole result, so that they share it
+/// @param past null unless the read [needs it][Read#readsPast]
 /// @param reservedIndex the result must include the command of a [Reservation] with this index; 0
 ///   if the state before any reservation is recent enough
 record FilteredQuery<T, R>(
     Read<T> read,
     @Nullable Authorizer restriction,
+    @Nullable PastAccess past,
     ResultEncoder<T, R> encoder,
     long reservedIndex,
     Engine engine)
@@ -41,7 +44,7 @@ record FilteredQuery<T, R>(
   private Indexed<R> filtered(Snapshot snapshot, WatchSet watches) {
     ResultFilter<T> filter = read.filter();
     Authorizer rules = restriction == null ? Authorizer.UNRESTRICTED : restriction;
-    var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, engine);
+    var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, past, engine);
     Indexed<T> found = read.evaluate(context);
     T kept = restriction == null ? found.value() : filter.keep().apply(rules, found.value());
     boolean filtered = context.hasHidden() || (kept != found.value() && encoder.reportsRemoval());

@@ -30,6 +30,12 @@ public non-sealed interface Read<T> extends Operation {
     return true;
   }
 
+  /// Whether it reads former values of keys. It then gets [ReadContext#pastAccess], and only
+  /// callers for which that is equal share its result.
+  default boolean readsPast() {
+    return false;
+  }
+
   /// Removes what a caller may not read.
   ResultFilter<T> filter();
 

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.operation;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.PastAccess;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Snapshot;
@@ -17,11 +18,18 @@ public final class ReadContext {
   private final Snapshot snapshot;
   private final WatchSet watches;
   private final @Nullable Authorizer authorizer;
+  private final @Nullable PastAccess past;
   private final Engine engine;
   private boolean hidden;
   private boolean belowThreshold;
 
-  ReadContext(Snapshot snapshot, WatchSet watches, @Nullable Authorizer authorizer, Engine engine) {
+  ReadContext(
+      Snapshot snapshot,
+      WatchSet watches,
+      @Nullable Authorizer authorizer,
+      @Nullable PastAccess past,
+      Engine engine) {
+    this.past = past;
     this.snapshot = snapshot;
     this.watches = watches;
     this.authorizer = authorizer;
@@ -44,6 +52,16 @@ public final class ReadContext {
       throw new IllegalStateException("a read that uses permissions must declare a filter");
     }
     return authorizer;
+  }
+
+  /// The former values of keys that the result may have.
+  ///
+  /// @throws IllegalStateException if the read does not declare [Read#readsPast]
+  public PastAccess pastAccess() {
+    if (past == null) {
+      throw new IllegalStateException("a read of former values must declare that");
+    }
+    return past;
   }
 
   /// Whether the [#authorizer] may hide a part of the result.

@@ -96,7 +96,7 @@ public final class ResolvedToken {
   }
 
   /// An index of this datacenter since which neither the token nor its roles and policies have
-  /// changed. Greater than all indexes if none is known.
+  /// changed what they grant. Greater than all indexes if none is known.
   public long changeIndex() {
     return changeIndex;
   }

@@ -8,6 +8,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.PastAccess;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.ResultFilter;
@@ -46,7 +47,7 @@ public record KvChanges(Key prefix, ChangeId after, boolean isFirst)
     Store store = context.store();
     Timeline timeline = context.timeline(snapshot);
     ChangeView view = ChangeView.of(prefix, caller.authorizer(), timeline);
-    long start = context.aclSettings().enabled() ? replayStart(caller.token(), snapshot) : 0;
+    long start = context.aclSettings().enabled() ? replayStart(caller, snapshot) : 0;
     List<KvChange> changes =
         view.changesAfter(after, snapshot, store.changes())
             .filter(missed -> mayReplay(missed, start))
@@ -64,14 +65,18 @@ public record KvChanges(Key prefix, ChangeId after, boolean isFirst)
         : missed.isEmpty() || missed.getFirst().index() > start;
   }
 
-  /// Former values are readable only through the history, or by a token that could read them when
-  /// they were current. A plain index does not say with which permissions the client has read.
-  private long replayStart(ResolvedToken token, Snapshot snapshot) {
+  /// Former values are readable by a token that could read them when they were current, or as far
+  /// as the history shows them to it. A plain index does not say with which permissions the client
+  /// has read.
+  private long replayStart(Caller caller, Snapshot snapshot) {
+    ResolvedToken token = caller.token();
     if (after.isPlainIndex() && !token.isAsCreated()) {
       return token.changeIndex();
     }
+    long hidden = PastAccess.of(caller).hiddenUnder(prefix.encoded());
     return HistoryQueries.status(snapshot, WatchSet.NONE)
-        .map(history -> Math.min(history.startIndex(), token.changeIndex()))
+        .map(history -> Math.max(history.startIndex(), hidden))
+        .map(shown -> Math.min(shown, token.changeIndex()))
         .orElse(token.changeIndex());
   }
 

@@ -21,7 +21,6 @@ import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryPoint;
-import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.history.VersionedScan;
 import org.consulkv.state.kv.Key;
@@ -35,6 +34,11 @@ public record KvListPage(KvListOptions options) implements ViewRead<KvEntry, KvP
   @Override
   public Permission permission(Context context) {
     return KvPermissions.list(context, options.prefix());
+  }
+
+  @Override
+  public boolean readsPast() {
+    return options.at() != null;
   }
 
   @Override
@@ -85,7 +89,7 @@ public record KvListPage(KvListOptions options) implements ViewRead<KvEntry, KvP
   }
 
   /// The index of the state to list.
-  private long indexIn(Snapshot snapshot, long timeline) {
+  private long indexIn(ReadContext context, long timeline) {
     HistoryPoint at = options.at();
     ListCursor cursor = options.cursor();
     if (cursor != null && cursor.timeline() != timeline) {
@@ -95,12 +99,10 @@ public record KvListPage(KvListOptions options) implements ViewRead<KvEntry, KvP
               + " start with the first page");
     }
     if (at == null) {
-      return snapshot.index();
+      return context.snapshot().index();
     }
-    if (cursor == null) {
-      return HistoryQueries.indexOf(snapshot, at);
-    }
-    return HistoryQueries.indexOf(snapshot, HistoryPoint.ofIndex(cursor.index()));
+    HistoryPoint point = cursor == null ? at : HistoryPoint.ofIndex(cursor.index());
+    return PastReads.indexOf(context, options.prefix(), true, point);
   }
 
   /// Threading: confined to one thread.
@@ -120,7 +122,7 @@ public record KvListPage(KvListOptions options) implements ViewRead<KvEntry, KvP
       Authorizer caller = context.authorizer();
       readable = key -> caller.allows(Resource.KEY, Access.READ, key.encoded());
       timeline = context.timeline().id();
-      index = indexIn(snapshot, timeline);
+      index = indexIn(context, timeline);
       scan = new VersionedScan(snapshot, options.prefix(), index);
     }
 

@@ -132,21 +132,35 @@ public final class KvReads {
   /// One entry as it was at a point of the history.
   public record GetPast(Key key, HistoryPoint at) implements OfKey<Optional<KvEntry>> {
     @Override
+    public boolean readsPast() {
+      return true;
+    }
+
+    @Override
     public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
       return fromHistory(
-          context, key, state -> HistoryQueries.get(state, key, HistoryQueries.indexOf(state, at)));
+          context,
+          key,
+          state -> HistoryQueries.get(state, key, PastReads.indexOf(context, key, false, at)));
     }
   }
 
   /// The versions of one key, the latest first.
   public record Versions(Key key, int limit) implements OfKey<List<HistoryQueries.Version>> {
     @Override
+    public boolean readsPast() {
+      return true;
+    }
+
+    @Override
     public Indexed<List<HistoryQueries.Version>> evaluate(ReadContext context) {
       return fromHistory(
           context,
           key,
           state ->
-              HistoryQueries.versions(state, key, limit).stream()
+              HistoryQueries.versions(
+                      state, key, limit, context.pastAccess().hiddenUpTo(key.encoded()))
+                  .stream()
                   .map(version -> KvPermissions.visible(context.authorizer(), version))
                   .toList());
     }

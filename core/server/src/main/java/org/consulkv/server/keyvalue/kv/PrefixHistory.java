@@ -25,6 +25,11 @@ public record PrefixHistory(Key prefix, int limit) implements Read<List<KeyVersi
   }
 
   @Override
+  public boolean readsPast() {
+    return true;
+  }
+
+  @Override
   public Indexed<List<KeyVersion>> evaluate(ReadContext context) {
     Authorizer caller = context.authorizer();
     // Depends on the rules alone. Otherwise it would reveal that a hidden key has existed.
@@ -39,6 +44,7 @@ public record PrefixHistory(Key prefix, int limit) implements Read<List<KeyVersi
                   snapshot,
                   prefix,
                   key -> caller.allows(Resource.KEY, Access.READ, key.encoded()),
+                  key -> context.pastAccess().hiddenUpTo(key.encoded()),
                   limit)
               .stream()
               .map(it ->

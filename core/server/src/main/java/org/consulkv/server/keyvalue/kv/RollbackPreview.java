@@ -92,6 +92,11 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
   }
 
   @Override
+  public boolean readsPast() {
+    return true;
+  }
+
+  @Override
   public ResultFilter<Result> filter() {
     return ResultFilter.none();
   }
@@ -101,7 +106,8 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
     Snapshot state = context.snapshot();
     RollbackPlan plan;
     try {
-      plan = RollbackPlan.of(state, key, recurse, point);
+      long index = PastReads.indexOf(context, key, recurse, point);
+      plan = RollbackPlan.of(state, key, recurse, HistoryPoint.ofIndex(index));
     } catch (HistoryUnavailableException e) {
       throw HistoryErrors.of(e.reason(), context.snapshot());
     }

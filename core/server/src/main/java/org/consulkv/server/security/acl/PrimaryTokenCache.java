@@ -272,6 +272,9 @@ public final class PrimaryTokenCache implements AutoCloseable {
     WatchSet watches = new WatchSet();
     watches.add(entry.change);
     entry.resolved = new ResolvedToken(token, authorizer, watches);
+    if (before != null && before.authorizer().equals(authorizer)) {
+      entry.resolved = entry.resolved.unchangedSince(before.changeIndex());
+    }
     return Optional.of(outdated);
   }
 
