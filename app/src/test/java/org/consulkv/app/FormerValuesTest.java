@@ -69,7 +69,9 @@ class FormerValuesTest {
     assertThat(client.put("/v1/kv/pw", SECRET)).isEqualTo("200 true");
     String index = client.get("/v1/kv/pw").replaceFirst("(?s).*\"ModifyIndex\": ?(\\d+).*", "$1");
     assertThat(client.put("/v1/kv/pw", "current")).isEqualTo("200 true");
-    String token = "{\"SecretID\":\"%s\",\"Policies\":[{\"Name\":\"builtin/global-read-only\"}]}".formatted(READER);
+    String token =
+        "{\"SecretID\":\"%s\",\"Policies\":[{\"Name\":\"builtin/global-read-only\"}]}"
+            .formatted(READER);
     assertThat(client.put("/v1/acl/token", token)).startsWith("200");
 
     assertThat(client.consul("kv", "get", "-at=" + index, "pw")).contains(SECRET);

@@ -106,6 +106,18 @@ class KvPurgeTest {
   }
 
   @Test
+  void reportsAMisspelledKeyButNotARepeatedPurge() {
+    enableHistory();
+    send("PUT", "kv/app/pw", SECRET);
+    send("DELETE", "kv/app/?recurse", "");
+
+    for (String key : List.of("app/pw", "app/pw", "app/wp")) {
+      assertThat(send("PUT", "kv-purge/" + key + "?details", "").text())
+          .containsIgnoringWhitespaces("\"UnknownKey\":" + key.equals("app/wp"));
+    }
+  }
+
+  @Test
   void listsTheBackupsThatKeepTheValues() {
     api.server.capability(Backups.class).add(() -> List.of(Path.of("/backups/1.snap")));
 

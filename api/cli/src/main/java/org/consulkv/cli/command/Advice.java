@@ -215,6 +215,8 @@ public final class Advice {
           passToken());
     } else if (failure.kind() == FailureKind.UNVERIFIED_TOKEN) {
       return List.of("The token may be valid, but the servers are down or have no leader.", DOCTOR);
+    } else if (failure.kind() == FailureKind.BEFORE_ACCESS) {
+      return List.of("\"consul kv history\" lists the versions that you may read.");
     } else if (failure.kind() != FailureKind.FORBIDDEN) {
       return List.of("The agent or a proxy blocks this request. Check the agent's http_config.");
     } else if (!client.hasToken()) {

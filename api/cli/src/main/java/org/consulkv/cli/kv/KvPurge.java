@@ -37,14 +37,19 @@ public final class KvPurge extends ClientCommand {
     String key = KeyArgument.required(arguments, false);
     Object result =
         client.put("/v1/kv-purge/" + PercentEncoding.key(key)).param("details", "").sendOk().json();
-    terminal.print("Success! Purged the previous values of: " + key);
-    terminal.print("Servers delete them from their disks within a minute, or when they are back.");
-    printBackups(
-        result instanceof JsonObject known ? known.objects("Backups") : List.of(), terminal);
+    JsonObject details = result instanceof JsonObject known ? known : new JsonObject();
+    boolean isUnknown = details.isTrue("UnknownKey");
+    if (isUnknown) {
+      terminal.error("Error! No key or history exists for: " + key + ". Check its exact name.");
+    } else {
+      terminal.print("Success! Purged the previous values of: " + key);
+    }
+    terminal.print("Each running server deletes previous values from its disk within a minute.");
+    printBackups(details.objects("Backups"), terminal);
     if (key.endsWith("/")) {
       terminal.error("Warning: the keys under " + key + " were not purged. Purge each of them.");
     }
-    return ExitCode.OK;
+    return isUnknown ? ExitCode.FAILED : ExitCode.OK;
   }
 
   private static void printBackups(List<JsonObject> servers, Terminal terminal) {

@@ -61,6 +61,13 @@ class KvTreeCommandsTest {
   }
 
   @Test
+  void reportsNoSuccessForAPurgeOfAnUnknownKey() {
+    agent.on("PUT /v1/kv-purge/a?details=", 200, "{\"UnknownKey\": true}");
+    assertThat(shell.run("kv", "purge", "a")).isOne();
+    assertThat(shell.out()).doesNotContain("Success");
+  }
+
+  @Test
   void namesTheBackupsThatKeepPurgedValues() {
     agent.on(
         "PUT /v1/kv-purge/a?details=",

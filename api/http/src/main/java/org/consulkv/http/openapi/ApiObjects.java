@@ -174,7 +174,7 @@ final class ApiObjects {
               .with(STRING, "ConsistencyLevel");
       case DATACENTER_USAGE -> fields(ApiType.USAGE.map(), "Usage");
       case KV_COUNT -> fields(INT, "Count");
-      case KV_PURGE -> fields(ApiType.KV_BACKUPS.list(), "Backups");
+      case KV_PURGE -> fields(ApiType.KV_BACKUPS.list(), "Backups").with(BOOL, "UnknownKey");
       case KV_BACKUPS -> fields(STRING, "Server").with(BOOL, "Known").with(STRING.list(), "Files");
       case KV_ROLLBACK -> fields(INT, "Written", "Deleted");
       case KV_ROLLBACK_PREVIEW ->

@@ -87,6 +87,11 @@ public final class HistoryQueries {
     return count > limit;
   }
 
+  /// Whether the history is enabled, and neither it nor the store has a trace of the key.
+  public static boolean isUnknown(StateView view, Key key) {
+    return isEnabled(view) && versions(view, key, 1).isEmpty() && !Gap.hidesKey(view, key, 0);
+  }
+
   /// Whether a change of any key is retained from after the first index up to the second.
   public static boolean hasChangeBetween(StateView view, long after, long upTo) {
     TreeScan<UndoRecord> log = view.everything(HistoryTables.LOG, WatchSet.NONE);

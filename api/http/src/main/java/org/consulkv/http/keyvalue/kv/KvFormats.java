@@ -14,6 +14,7 @@ import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvJson;
 import org.consulkv.server.keyvalue.kv.KvMappings;
 import org.consulkv.server.keyvalue.kv.KvPage;
+import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.kv.ListCursor;
 import org.consulkv.server.keyvalue.kv.RollbackPreview;
 import org.consulkv.state.history.HistoryQueries;
@@ -231,15 +232,16 @@ final class KvFormats {
   }
 
   /// Writes the result of a purge.
-  static void writePurge(JsonGenerator json, List<Backups.OfServer> backups, boolean details)
+  static void writePurge(JsonGenerator json, KvWrites.Purge.Result result, boolean details)
       throws IOException {
     if (!details) {
       json.writeBoolean(true);
       return;
     }
     json.writeStartObject();
+    json.writeBooleanField("UnknownKey", result.isUnknownKey());
     json.writeArrayFieldStart("Backups");
-    for (Backups.OfServer one : backups) {
+    for (Backups.OfServer one : result.backups()) {
       json.writeStartObject();
       json.writeStringField("Server", one.server());
       json.writeBooleanField("Known", one.isKnown());

@@ -485,7 +485,7 @@ public final class KvRoutes {
     boolean details = request.query().has(Parameter.DETAILS_PURGE);
     request.run(
         new KvWrites.Purge(new Key(request.rest())),
-        backups -> request.json(json -> KvFormats.writePurge(json, backups, details)));
+        result -> request.json(json -> KvFormats.writePurge(json, result, details)));
   }
 
   /// Refuses parameters of other requests from which a client could expect another effect.

@@ -27,6 +27,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.history.RollbackPlan;
 import org.consulkv.state.kv.Binding;
@@ -379,9 +380,12 @@ public final class KvWrites {
   }
 
   /// Drops the former values of a key. This destroys evidence, so it is logged even where the audit
-  /// log is off, and before its outcome can become unknown. The result is the backups, which keep
-  /// the values.
-  public record Purge(Key key) implements OfKey<List<Backups.OfServer>> {
+  /// log is off, and before its outcome can become unknown.
+  public record Purge(Key key) implements OfKey<Purge.Result> {
+    /// @param isUnknownKey whether the name is probably misspelled
+    /// @param backups they keep the values
+    public record Result(boolean isUnknownKey, List<Backups.OfServer> backups) {}
+
     @Override
     public Permission permission(Context context) {
       return Permission.of(Access.WRITE, key)
@@ -391,14 +395,16 @@ public final class KvWrites {
     }
 
     @Override
-    public CompletableFuture<List<Backups.OfServer>> run(Context context) {
+    public CompletableFuture<Result> run(Context context) {
       LOG.atWarn()
           .addKeyValue("key", key.text())
           .addKeyValue("accessor", context.caller().accessor())
           .log("purging the previous values of a key");
+      boolean isUnknownKey = HistoryQueries.isUnknown(context.snapshot().lastExact(), key);
       return context
           .propose(new HistoryCommand.Purge(key))
-          .thenCompose(_ -> context.capability(Backups.class).all(context.mayBlock()));
+          .thenCompose(_ -> context.capability(Backups.class).all(context.mayBlock()))
+          .thenApply(backups -> new Result(isUnknownKey, backups));
     }
   }
 
