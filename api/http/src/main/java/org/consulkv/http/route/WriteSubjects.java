@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mayGiveUp must be cheap, and true if a subject may be given up
 public record WriteSubjects(Predicate<ApiRequest> mayGiveUp, Reader reader) {
   /// A longer body would delay the event loop.
-  private static final int MAX_EXAMINED_BYTES = 16 << 10;
+  public static final int MAX_EXAMINED_BYTES = 16 << 10;
 
   /// Finds the subjects of a request, on any thread.
   public interface Reader {

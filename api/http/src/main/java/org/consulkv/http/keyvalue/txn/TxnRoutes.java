@@ -78,7 +78,9 @@ public final class TxnRoutes {
         .mayHavePriority(TxnRoutes::mayHavePriority)
         .orderedBy(
             new WriteSubjects(
-                request -> RequestBudget.mentions(request, FIRST_PART_BYTES, RELEASE_WORDS),
+                request ->
+                    RequestBudget.mentions(
+                        request, WriteSubjects.MAX_EXAMINED_BYTES, RELEASE_WORDS),
                 this::subjects))
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)

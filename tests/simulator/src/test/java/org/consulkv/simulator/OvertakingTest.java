@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// A caller takes something while other writes wait, and gives it up. Its first request stays open,
 /// as behind a proxy.
-class WriteOrderTest {
+class OvertakingTest {
   private static final Duration APART = ofMillis(200);
   private static final Duration PATIENT = ofSeconds(60);
 
