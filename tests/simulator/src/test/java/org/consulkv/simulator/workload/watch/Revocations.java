@@ -1,5 +1,7 @@
 package org.consulkv.simulator.workload.watch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +12,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.digest.Sha256;
+import org.consulkv.cache.view.Views;
+import org.consulkv.runtime.Agent;
+import org.consulkv.server.keyvalue.kv.KeySubject;
+import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.cluster.ClusterSettings;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.http.Reply;
@@ -35,6 +43,8 @@ import org.consulkv.state.radix.WatchSet;
 /// - **Writes.** One that is sent after the revocation was acknowledged is never applied.
 /// - **A client agent's own endpoints** accept the token for `acl.token_ttl` longer, and by
 ///   `acl.down_policy` while the agent gets no answer about it.
+/// - **A client agent's cache** has nothing for an outage that the token could not read
+///   `acl.token_ttl` ago, also if nobody has used the token since.
 ///
 /// A restore can bring a token back, which the committed states show like any other change.
 public final class Revocations implements Workload {
@@ -50,7 +60,9 @@ public final class Revocations implements Workload {
   private final Map<String, Predicate<String>> readableByRules = new LinkedHashMap<>();
   private final List<RevocableToken> tokens = new ArrayList<>();
   private final List<Write> writes = new ArrayList<>();
+  private final List<IdleRead> idleReads = new ArrayList<>();
   private Optional<CommittedStates> committed = Optional.empty();
+  private Optional<LeaderContact> leaderContact = Optional.empty();
   private long acknowledgedState;
 
   private enum Situation {
@@ -62,11 +74,14 @@ public final class Revocations implements Workload {
     WRITE_OVERTAKEN_BY_REVOCATION,
     WRITE_REFUSED_AFTER_REVOCATION,
     AGENT_ACCEPTED_DELETED_TOKEN,
-    DELETED_TOKEN_RESTORED
+    DELETED_TOKEN_RESTORED,
+    CACHE_DROPPED_IDLE_TOKEN
   }
 
   /// @param sentState that of the last change of permissions that was acknowledged before it
   private record Write(RevocableToken token, Key key, long sentState) {}
+
+  private record IdleRead(RevocableToken token, Node agent, String key) {}
 
   public Revocations() {
     String key = data.keys().getFirst();
@@ -110,19 +125,21 @@ public final class Revocations implements Workload {
     SimulationRandom random = operator.random();
     var context = new Follower.Context(callers, operator);
     committed = Optional.of(context.states());
+    leaderContact = Optional.of(context.contact());
     String policy =
         operator
             .require(Request.put("/v1/acl/policy", policy(allRules().getFirst())))
             .json()
             .path("ID")
             .asText();
-    createToken(operator);
+    tokens.add(createToken(operator));
     List<Query> queries =
         Stream.generate(() -> data.anyQuery(random)).limit(random.between(1, 4)).toList();
     callers.repeat("revoked-data", 1, data::change);
     callers.repeat("revoker", 1, caller -> administer(caller, policy));
     callers.repeat("revoked-writer", 1, this::write);
     callers.repeat("revoked-local", 1, caller -> askAgent(caller, context.contact()));
+    callers.repeat("revoked-idle", 1, this::readOnce);
     callers.repeat(
         "revoked",
         random.between(2, 6),
@@ -159,7 +176,7 @@ public final class Revocations implements Workload {
           state -> rulesIn(state).equals(Optional.of(rules)));
     } else {
       RevocableToken replaced = tokens.getLast();
-      createToken(administrator);
+      tokens.add(createToken(administrator));
       change(
           administrator,
           Request.delete("/v1/acl/token/" + replaced.accessor),
@@ -176,7 +193,7 @@ public final class Revocations implements Workload {
     }
   }
 
-  private void createToken(Caller administrator) {
+  private RevocableToken createToken(Caller administrator) {
     var token = new RevocableToken(administrator);
     administrator.send(
         Request.put(
@@ -185,7 +202,7 @@ public final class Revocations implements Workload {
             {"AccessorID": "%s", "SecretID": "%s", "Policies": [{"Name": "%s"}]}\
             """
                 .formatted(token.accessor, token.secret, POLICY)));
-    tokens.add(token);
+    return token;
   }
 
   private RevocableToken recentToken(Caller caller) {
@@ -226,9 +243,69 @@ public final class Revocations implements Workload {
     }
   }
 
+  /// Fills the cache of a client agent with a token that is never used again.
+  private void readOnce(Caller caller) {
+    RevocableToken token = createToken(caller);
+    Node agent = caller.random().pick(caller.cluster().clients());
+    String key = caller.random().pick(data.keys());
+    for (String target : List.of("/v1/kv/" + key, "/v1/catalog/services")) {
+      caller.send(agent, token.authorize(Request.get(target + "?stale")), TOKEN_TTL);
+    }
+    if (cacheOf(agent).filter(token::hasViewsIn).isPresent()) {
+      idleReads.add(new IdleRead(token, agent, key));
+    }
+    if (caller.random().chance(0.6)) {
+      caller.send(Request.delete("/v1/acl/token/" + token.accessor));
+    }
+    caller.sleep(caller.random().between(Duration.ofSeconds(1), TOKEN_TTL));
+  }
+
+  private static Optional<Views> cacheOf(Node agent) {
+    return agent.process().flatMap(AgentProcess::agent).map(Agent::views);
+  }
+
+  /// Waits until the client agents could ask about their tokens for a whole TTL. Few outages follow
+  /// at such a moment, so this asks their caches what they would serve in one.
+  private void judgeIdleReads(Caller operator) {
+    World world = operator.world();
+    long due = states().latest();
+    long sinceNanos = world.nowNanos();
+    long endNanos = sinceNanos + Duration.ofMinutes(1).toNanos();
+    while (world.nowNanos() - sinceNanos < TOKEN_TTL.toNanos()) {
+      world.check(world.nowNanos() < endNanos, "the client agents have no lasting contact");
+      LeaderContact contact = leaderContact.orElseThrow();
+      if (contact.mayHaveLostReply(DOWN_TIME)
+          || idleReads.stream().anyMatch(read -> contact.horizonNanos(read.agent).isEmpty())) {
+        sinceNanos = world.nowNanos();
+      }
+      operator.sleep(Duration.ofMillis(500));
+    }
+    idleReads.forEach(read -> judge(read, due, world));
+  }
+
+  private void judge(IdleRead read, long due, World world) {
+    Views cache = cacheOf(read.agent).orElseThrow();
+    boolean exists = states().first(due, read.token::exists).isPresent();
+    boolean mayRead = states().first(due, it -> read.token.mayRead(it, read.key)).isPresent();
+    boolean hasKey =
+        cache
+            .peek(new KeySubject(Key.of(read.key), false), "", read.token.secret)
+            .filter(view -> !view.value().isEmpty())
+            .isPresent();
+    world.check(
+        (exists || !read.token.hasViewsIn(cache)) && (mayRead || !hasKey),
+        "%s caches answers for a token that may not read them in any state since %d",
+        read.agent,
+        due);
+    if (!exists) {
+      world.reached(Situation.CACHE_DROPPED_IDLE_TOKEN);
+    }
+  }
+
   @Override
   public void judge(Caller operator) {
     writes.forEach(write -> judge(write, operator.world()));
+    judgeIdleReads(operator);
     if (tokens.stream().anyMatch(RevocableToken::wasRestored)) {
       operator.world().reached(Situation.DELETED_TOKEN_RESTORED);
     }
@@ -280,8 +357,17 @@ public final class Revocations implements Workload {
       return rulesIn(state).filter(_ -> exists(state)).map(readableByRules::get);
     }
 
+    boolean mayRead(Snapshot state, String name) {
+      return readable(state).filter(names -> names.test(name)).isPresent();
+    }
+
     boolean mayWrite(Snapshot state) {
-      return readable(state).filter(names -> names.test(WRITTEN)).isPresent();
+      return mayRead(state, WRITTEN);
+    }
+
+    boolean hasViewsIn(Views cache) {
+      Bytes hash = Bytes.owning(Sha256.of(secret.getBytes(UTF_8)));
+      return cache.save(_ -> true).anyMatch(view -> view.tokenHash().equals(hash));
     }
 
     boolean wasRestored() {
