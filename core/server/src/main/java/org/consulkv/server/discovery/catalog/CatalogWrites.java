@@ -21,6 +21,7 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.radix.WatchSet;
 
 /// The only way for clients and agents to register and deregister.
@@ -52,6 +53,12 @@ public final class CatalogWrites {
     @Override
     public List<WriteSubject> subjects() {
       return automatic ? List.of() : WriteSubject.of(request);
+    }
+
+    /// A new leader may not have applied the sessions that depend on an agentless instance.
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return request instanceof Deregister removal && AgentlessNode.hasName(removal.node());
     }
 
     /// A deregistration and a failed check must get through, or a dead instance stays listed.

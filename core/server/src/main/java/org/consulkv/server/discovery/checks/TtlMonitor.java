@@ -28,6 +28,9 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.consulkv.state.Outcome;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.slf4j.LoggerFactory;
 
 /// Makes the TTL checks of keys and of agentless instances critical when their heartbeats stop. The
@@ -135,14 +138,23 @@ public final class TtlMonitor {
   ///
   /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
   public CompletableFuture<Void> heartbeat(LeaderCheck check, Beat beat, Context context) {
-    var _ = authorizeLocks(check, beat, context);
+    List<Ownership> locks = authorizeLocks(check, beat, context);
     Term current = Objects.requireNonNullElseGet(term, this::beforeStart);
     try {
-      return current.deadlines.heartbeat(check, beat, context).thenAccept(_ -> {});
+      return current.deadlines.heartbeat(check, beat, context, locks).thenAccept(TtlMonitor::requireApplied);
     } finally {
       if (current.deadlines.takeEarlierVisit()) {
         timers.after(Duration.ZERO, current.task::wake);
       }
+    }
+  }
+
+  private static void requireApplied(@Nullable Object outcome) {
+    if (outcome instanceof Outcome.OwnerChanged) {
+      throw new ApiException(
+          ErrorKind.CONFLICT,
+          "the status was not changed: a session that depends on the check has changed its locks;"
+              + " try again");
     }
   }
 

@@ -23,6 +23,7 @@ import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 
 /// The operations of transactions. A denied part is no error: it rolls the transaction back.
@@ -103,6 +104,7 @@ public final class TxnOperations {
       return transaction.operations().stream()
           .anyMatch(it ->
               deletesAllKeys(it)
+                  || mayEndSessions(it)
                   || SessionPermissions.needsCurrentState(context, TxnPermissions.usedSession(it)));
     }
 
@@ -229,6 +231,16 @@ public final class TxnOperations {
 
   private static boolean deletesTree(TxnOp operation) {
     return operation instanceof TxnOp.KvOp op && op.verb() == KvVerb.DELETE_TREE;
+  }
+
+  /// A new leader may not have applied the sessions that depend on an agentless instance.
+  private static boolean mayEndSessions(TxnOp operation) {
+    return operation.writes()
+        && switch (operation) {
+          case TxnOp.ServiceOp op -> AgentlessNode.hasName(op.service().node());
+          case TxnOp.CheckOp op -> AgentlessNode.hasName(op.check().node());
+          default -> false;
+        };
   }
 
   private static String resource(TxnOp operation) {

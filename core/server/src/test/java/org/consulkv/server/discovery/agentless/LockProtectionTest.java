@@ -119,7 +119,7 @@ class LockProtectionTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FAIL_CHECK")
+  @EnumSource
   void keepsALockThatIsAcquiredBetweenTheCheckAndTheCommit(Way way) {
     String session = create(CREATOR);
     node.log.overtakeNext(CommandCodec.encode(lock("a/lock", session)));
