@@ -59,7 +59,7 @@ data: {{- toYaml $installed | nindent 2 }}
     {{- $ca := genCAWithKey (printf "Consul Agent CA %s" uuidv4) 3650 (genPrivateKey "ecdsa") }}
     {{- $management := uuidv4 }}
     {{- $client := dict "ca.pem" $ca.Cert "gossip.key" (randBytes 32) "agent.token" uuidv4 "cluster.hcl" "# The chart configures the datacenter and the servers." }}
-    {{- $server := merge (dict "ca-key.pem" $ca.Key "management.token" $management) $client }}
+    {{- $server := merge (dict "ca-key.pem" $ca.Key "management.token" $management "server.token" uuidv4) $client }}
 data:
   ca.pem: {{ b64enc $ca.Cert | quote }}
   join-client.json: {{ toPrettyJson $client | b64enc | quote }}

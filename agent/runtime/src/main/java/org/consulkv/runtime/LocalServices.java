@@ -117,7 +117,8 @@ final class LocalServices implements AutoCloseable {
             writer,
             name,
             node.tokens()::agent,
-            metric -> metrics.counter(metric).add(1));
+            metric -> metrics.counter(metric).add(1),
+            node.tokens()::agentRefused);
     var ownChecks = new NodeKeyChecks(operations, writer, name, node.tokens()::agent);
     Backoff backoff = SyncIntervals.DEFAULT.backoff(cluster::size, dependencies.randomSource());
     DeferredOutputs deferrals =

@@ -71,8 +71,40 @@ class SecureClusterTest {
           .doesNotContain(
               secret("management.token"),
               secret("agent.token"),
+              secret("server.token"),
               secret("gossip.key"),
               "PRIVATE KEY");
+    }
+  }
+
+  @Test
+  void givesEachClientAgentATokenForOnlyItsNodeAlsoAfterARestore() throws IOException {
+    String snapshot = folder.resolve("early.snap").toString();
+    try (Node first = node("first", true);
+        Node client = node("client", false)) {
+      first.launchWith("-secure");
+      await(first.client(), "/v1/agent/ready", "ready", first);
+      String address = "http://127.0.0.1:" + first.settings().ports().http();
+      try (var operator = new Client(address, secret("management.token"));
+          var shared = new Client(address, secret("agent.token"))) {
+        await(operator, "/v1/catalog/node/first", "own-metadata", first);
+        assertThat(Shell.failure(withCliEnvironment(first.command("snapshot", "save", snapshot))))
+            .isEmpty();
+        client.launchWith("-secure-join=" + file("join-client.json"));
+        await(operator, "/v1/catalog/node/client", "own-metadata", client);
+
+        for (String node : List.of("first", "client")) {
+          String body = "{\"Node\": \"" + node + "\"}";
+          assertThat(shared.put("/v1/catalog/deregister", body).reply().status()).isEqualTo(403);
+        }
+        await(operator, "/v1/acl/tokens", "Agent token of the node client", client);
+
+        assertThat(
+                Shell.failure(withCliEnvironment(first.command("snapshot", "restore", snapshot))))
+            .isEmpty();
+        await(operator, "/v1/acl/tokens", "Agent token of the node client", client);
+        await(operator, "/v1/catalog/node/client", "own-metadata", client);
+      }
     }
   }
 

@@ -48,12 +48,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param token returns the secret of the agent's token
 /// @param count increments a metric
+/// @param tokenRefused runs when the servers refuse the agent's token
 public record NodeCatalog(
     Cluster cluster,
     FencedWriter writer,
     String node,
     Supplier<String> token,
-    Consumer<CounterMetric> count)
+    Consumer<CounterMetric> count,
+    Runnable tokenRefused)
     implements AntiEntropy.Catalog, CriticalServiceReaper.Leader {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
@@ -134,6 +136,13 @@ public record NodeCatalog(
   public CompletableFuture<Long> awaitEntryChange(long index) {
     CompletableFuture<Reply<Object>> entry =
         cluster.call(new SyncReads.NodeEntry(node), CatalogCheckSource.waiting(token, index));
+    AsyncErrors.whenDone(
+        entry,
+        (_, failure) -> {
+          if (failure != null && isDenial(failure)) {
+            tokenRefused.run();
+          }
+        });
     // An index beyond the state may be from a history that was replaced, and never be reached.
     return AsyncErrors.cancelling(
         entry,

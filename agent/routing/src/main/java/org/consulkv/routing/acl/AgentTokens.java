@@ -67,10 +67,22 @@ public final class AgentTokens {
     }
   }
 
+  /// The token that a server has issued for a join token. It is kept only in memory.
+  ///
+  /// @param secret empty for none
+  private record NodeToken(String joinSecret, String secret) {
+    @Override
+    public String toString() {
+      return "NodeToken[]";
+    }
+  }
+
   private final boolean enabled;
   private final Optional<Path> file;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final Map<Kind, String> persisted = new EnumMap<>(Kind.class);
+  private final List<Runnable> exchangers = new CopyOnWriteArrayList<>();
+  private volatile NodeToken nodeToken = new NodeToken("", "");
   private Map<Kind, String> configured;
   private volatile Map<Kind, String> secrets;
 
@@ -160,9 +172,48 @@ public final class AgentTokens {
     return enabled ? secrets.getOrDefault(kind, "") : "";
   }
 
-  /// The token for the agent's own calls: `agent`, else `default`.
+  /// The token for the agent's own calls: [#configuredAgent], or the node's token for it.
   public String agent() {
+    String secret = configuredAgent();
+    NodeToken issued = nodeToken;
+    return !issued.secret().isEmpty() && issued.joinSecret().equals(secret)
+        ? issued.secret()
+        : secret;
+  }
+
+  /// `agent`, else `default`.
+  public String configuredAgent() {
     return first(Kind.AGENT, Kind.DEFAULT);
+  }
+
+  /// Uses the node's token for as long as [#configuredAgent] is this join token.
+  ///
+  /// @param secret empty if the server has issued none
+  public void useNodeToken(String joinSecret, String secret) {
+    String before = agent();
+    nodeToken = new NodeToken(joinSecret, secret);
+    if (!agent().equals(before)) {
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  /// Runs the action when the node's token must be requested again: the servers have refused it,
+  /// as after a restore, or the join token was replaced.
+  public void onOutdatedNodeToken(Runnable action) {
+    exchangers.add(action);
+    onChange(() -> {
+      NodeToken issued = nodeToken;
+      if (!issued.secret().isEmpty() && !issued.joinSecret().equals(configuredAgent())) {
+        action.run();
+      }
+    });
+  }
+
+  /// Reports that the servers have refused [#agent].
+  public void agentRefused() {
+    if (!nodeToken.secret().isEmpty()) {
+      exchangers.forEach(Runnable::run);
+    }
   }
 
   /// The token for DNS queries: `dns`, else `default`.
@@ -180,9 +231,11 @@ public final class AgentTokens {
     if (!enabled || !own.isEmpty()) {
       return enabled ? own : "";
     }
-    return fromFile
-        ? first(Kind.CONFIG_FILE_SERVICE_REGISTRATION, Kind.DEFAULT, Kind.AGENT)
-        : secret(Kind.DEFAULT);
+    if (!fromFile) {
+      return secret(Kind.DEFAULT);
+    }
+    String secret = first(Kind.CONFIG_FILE_SERVICE_REGISTRATION, Kind.DEFAULT);
+    return secret.isEmpty() ? agent() : secret;
   }
 
   private String first(Kind... kinds) {

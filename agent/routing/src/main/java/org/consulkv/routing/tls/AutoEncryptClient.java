@@ -86,6 +86,7 @@ public final class AutoEncryptClient {
   public RpcClient start(RpcClient rpc) {
     cluster.servers().onChange(renewal::retryNow);
     tokens.onChange(renewal::retryNow);
+    tokens.onOutdatedNodeToken(renewal::renew);
     renewal.renew();
     return new RenewingClient(rpc, renewal);
   }
@@ -97,7 +98,7 @@ public final class AutoEncryptClient {
       var request =
           new SignRequest(
               config.node().name(),
-              tokens.agent(),
+              tokens.configuredAgent(),
               Bytes.owning(keys.getPublic().getEncoded()),
               names.dnsNames(),
               names.addresses());
@@ -106,6 +107,7 @@ public final class AutoEncryptClient {
           SIGN.response().decode(askAnyServer(SIGN.encodeRequest(request)).shared());
       X509Certificate certificate = Issuer.parse(response.certificate());
       config.process().dataDir().ifPresent(directory -> saveRoot(directory, response.root()));
+      tokens.useNodeToken(request.token(), response.token());
       tls.install(certificate, keys.getPrivate(), response.verifyHostname());
       Instant expiry = certificate.getNotAfter().toInstant();
       LOG.atInfo().addKeyValue("expires", expiry).log("received a certificate");

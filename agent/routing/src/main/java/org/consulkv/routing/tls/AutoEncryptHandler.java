@@ -26,10 +26,14 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.slf4j.Logger;
+import java.util.function.Predicate;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.security.acl.NodeTokens;
+import org.consulkv.membership.pool.RunningMember;
 import org.slf4j.LoggerFactory;
 
-/// Signs certificates for client agents whose token has `node:write` for their node. This is the
-/// only method that can be called without a certificate.
+/// Signs certificates for client agents whose token has `node:write` for their node, or is a [join
+/// token][NodeTokens]. This is the only method that can be called without a certificate.
 ///
 /// Threading: thread-safe.
 public final class AutoEncryptHandler {
@@ -80,33 +84,55 @@ public final class AutoEncryptHandler {
 
   /// Callers are anonymous, so their names are looked at only if they have the permission.
   private CompletableFuture<SignResponse> answer(Caller caller, SignRequest request) {
-    caller.require(CertificateAuthority.Sign.permission(request.node()));
-    try {
+    if (caller.has(CertificateAuthority.Sign.permission(request.node()))) {
       requireValidNames(request);
-    } catch (ConfigException e) {
-      throw refused(String.valueOf(e.getMessage()));
+      return claims
+          .requireCertifiable(caller, request.node(), isSenderOf(request))
+          .thenCompose(_ -> sign(caller, request, ""));
     }
-    var sign =
-        new CertificateAuthority.Sign(request.node(), contents(request), request.publicKey());
-    return claims
-        .requireCertifiable(
-            caller, request.node(), member -> member.mayHaveRequested(request.publicKey()))
-        .thenCompose(_ ->
+    return execute(caller, new NodeTokens.RequireJoinToken())
+        .thenCompose(_ -> {
+          requireValidNames(request);
+          return claims.requireAvailable(caller, request.node(), isSenderOf(request));
+        })
+        .thenCompose(_ -> execute(caller, new NodeTokens.Issue(request.node())))
+        .thenCompose(secret ->
             server
                 .gateway()
-                .execute(Envelope.of(caller, CallWorkers.PROCESS.of(caller.id())), sign))
+                .authenticate(CallWorkers.PROCESS.envelope(secret).auditedBy(caller.audit()))
+                .thenCompose(node -> sign(node, request, secret)));
+  }
+
+  private static Predicate<RunningMember> isSenderOf(SignRequest request) {
+    return member -> member.mayHaveRequested(request.publicKey());
+  }
+
+  private CompletableFuture<SignResponse> sign(Caller caller, SignRequest request, String token) {
+    var sign =
+        new CertificateAuthority.Sign(request.node(), contents(request), request.publicKey());
+    return execute(caller, sign)
         .thenApply(signed -> {
           LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
           boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();
-          return new SignResponse(signed.certificate(), signed.root(), verifyHostname);
+          return new SignResponse(signed.certificate(), signed.root(), verifyHostname, token);
         });
+  }
+
+  private <R> CompletableFuture<R> execute(Caller caller, Action<R> action) {
+    return server
+        .gateway()
+        .execute(Envelope.of(caller, CallWorkers.PROCESS.of(caller.id())), action);
   }
 
   private void requireValidNames(SignRequest request) {
     if (request.node().isEmpty() || request.node().length() > MAX_NODE_NAME) {
       throw refused("the node name must have 1 to " + MAX_NODE_NAME + " characters");
     }
-    AutoEncryptConfig.requireValidNames(request.dnsNames(), request.addresses());
+    try {
+      AutoEncryptConfig.requireValidNames(request.dnsNames(), request.addresses());
+    } catch (ConfigException e) {
+      throw refused(String.valueOf(e.getMessage()));
+    }
     for (String name : request.dnsNames()) {
       if (ServerNames.isReserved(name, serverName.domain())) {
         throw refused("auto_encrypt.dns_san: \"" + name + "\" is reserved for servers");

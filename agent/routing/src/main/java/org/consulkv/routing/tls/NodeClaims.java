@@ -61,6 +61,12 @@ public final class NodeClaims {
   public CompletableFuture<Void> requireCertifiable(
       Caller caller, String node, Predicate<RunningMember> isCaller) {
     caller.require(Permission.of(Resource.NODE, Access.WRITE, node));
+    return requireAvailable(caller, node, isCaller);
+  }
+
+  /// As [#requireCertifiable], for a caller that has a join token instead of `node:write`.
+  CompletableFuture<Void> requireAvailable(
+      Caller caller, String node, Predicate<RunningMember> isCaller) {
     if (isServer(node)) {
       throw denied(caller.audit(), "a server has this node name");
     }

@@ -20,9 +20,11 @@ import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Policy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import java.util.stream.Stream;
+import org.consulkv.server.security.acl.NodeTokens;
 import org.slf4j.LoggerFactory;
 
-/// Creates the agent token and the management token of a new cluster. Unlike `initial_management`,
+/// Creates the agent tokens and the management token of a new cluster. Unlike `initial_management`,
 /// this happens once, so a token that the operator deletes stays deleted. The ACL bootstrap comes
 /// last; if the leader changes before it, the next one continues. A restore of a snapshot that was
 /// never bootstrapped starts it again, because the cluster would have no usable token.
@@ -32,26 +34,33 @@ final class InitialTokens {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration DONE_INTERVAL = Duration.ofSeconds(1);
-  private static final String POLICY = "secure-agents";
-  private static final String RULES =
+  private static final String SERVER_POLICY = "secure-servers";
+
+  /// The leader writes every node anyway.
+  private static final String SERVER_RULES = "node_prefix \"\" { policy = \"write\" }\n";
+
+  /// For alias checks, and for comparing the node's services with the catalog.
+  private static final String AGENT_RULES =
       """
-      node_prefix "" { policy = "write" }
+      node_prefix "" { policy = "read" }
       service_prefix "" { policy = "read" }
       """;
 
   private final Server server;
   private final Timers timers;
   private final String managementSecret;
+  private final String serverSecret;
   private final String agentSecret;
   private final Runnable done;
 
   /// @param done runs, repeatedly, while the state of this server has the tokens, or is damaged so
   ///   that other servers resolve them
   InitialTokens(
-      Server server, Timers timers, String managementSecret, String agentSecret, Runnable done) {
+      Server server, Timers timers, String managementSecret, String serverSecret, String agentSecret, Runnable done) {
     this.server = server;
     this.timers = timers;
     this.managementSecret = managementSecret;
+    this.serverSecret = serverSecret;
     this.agentSecret = agentSecret;
     this.done = done;
   }
@@ -103,20 +112,34 @@ final class InitialTokens {
   }
 
   private Action<?> nextWrite() {
-    if (read(new PolicyOperations.Named(POLICY)).isEmpty()) {
-      String description = "Agents that were started with -secure";
-      return new PolicyOperations.Create(
-          new PolicyOperations.NewPolicy("", POLICY, description, RULES, List.of()));
+    if (read(new PolicyOperations.Named(NodeTokens.POLICY)).isEmpty()) {
+      return policy(
+          NodeTokens.POLICY,
+          "Agents of -secure. A token with it and no node identity can join client agents",
+          AGENT_RULES);
+    }
+    if (read(new PolicyOperations.Named(SERVER_POLICY)).isEmpty()) {
+      return policy(SERVER_POLICY, "Servers of -secure", SERVER_RULES);
+    }
+    if (read(new TokenReads.Own(serverSecret)).isEmpty()) {
+      return token(serverSecret, "Server token of -secure", NodeTokens.POLICY, SERVER_POLICY);
     }
     if (read(new TokenReads.Own(agentSecret)).isEmpty()) {
-      String description = "Agent token of -secure";
-      var grants =
-          new NewGrants(List.of(new NewGrants.Link("", POLICY)), List.of(), List.of(), List.of());
-      return new TokenWrites.Create(
-          new NewToken(
-              "", agentSecret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
+      return token(agentSecret, "Agent token of -secure", NodeTokens.POLICY);
     }
     return new TokenWrites.Bootstrap(0, managementSecret);
+  }
+
+  private static Action<?> policy(String name, String description, String rules) {
+    return new PolicyOperations.Create(
+        new PolicyOperations.NewPolicy("", name, description, rules, List.of()));
+  }
+
+  private static Action<?> token(String secret, String description, String... policies) {
+    List<NewGrants.Link> links = Stream.of(policies).map(it -> new NewGrants.Link("", it)).toList();
+    var grants = new NewGrants(links, List.of(), List.of(), List.of());
+    return new TokenWrites.Create(
+        new NewToken("", secret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
   }
 
   /// A stale read of one row never waits.

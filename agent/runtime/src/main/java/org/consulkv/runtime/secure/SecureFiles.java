@@ -45,6 +45,7 @@ record SecureFiles(Path directory) {
   static final String CA_KEY = "ca-key.pem";
   static final String GOSSIP_KEY = "gossip.key";
   static final String AGENT_TOKEN = "agent.token";
+  static final String SERVER_TOKEN = "server.token";
   static final String MANAGEMENT_TOKEN = "management.token";
   static final String CERTIFICATE = "server.pem";
   static final String KEY = "server-key.pem";
@@ -62,11 +63,11 @@ record SecureFiles(Path directory) {
 
   private static final List<String> OF_CLIENTS = List.of(CA, GOSSIP_KEY, AGENT_TOKEN, CLUSTER);
   private static final List<String> OF_SERVERS =
-      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, MANAGEMENT_TOKEN, CLUSTER);
+      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, SERVER_TOKEN, MANAGEMENT_TOKEN, CLUSTER);
 
   /// The other files are derived from these at every start.
   private static final List<String> MIRRORED =
-      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, MANAGEMENT_TOKEN, CERTIFICATE, KEY, CLUSTER);
+      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, SERVER_TOKEN, MANAGEMENT_TOKEN, CERTIFICATE, KEY, CLUSTER);
 
   private static final Duration LIFE = Duration.ofDays(3650);
   private static final int GOSSIP_KEY_BYTES = 32;
@@ -120,6 +121,11 @@ record SecureFiles(Path directory) {
     return content;
   }
 
+  /// The agent token. Without [#SERVER_TOKEN], servers share that of the client agents.
+  String agentToken(boolean server) throws IOException {
+    return read(server && has(SERVER_TOKEN) ? SERVER_TOKEN : AGENT_TOKEN);
+  }
+
   /// Leaves a file with the same content untouched, so a restart works on a full disk.
   void write(String name, String content) throws IOException {
     String text = content.strip() + "\n";
@@ -171,6 +177,7 @@ record SecureFiles(Path directory) {
     new SecureRandom().nextBytes(gossipKey);
     secrets.put(GOSSIP_KEY, Base64.getEncoder().encodeToString(gossipKey));
     secrets.put(AGENT_TOKEN, UUID.randomUUID().toString());
+    secrets.put(SERVER_TOKEN, UUID.randomUUID().toString());
     secrets.put(MANAGEMENT_TOKEN, UUID.randomUUID().toString());
     return secrets;
   }

@@ -273,7 +273,8 @@ public final class SecureMode {
               server,
               timers,
               files.read(SecureFiles.MANAGEMENT_TOKEN),
-              files.read(SecureFiles.AGENT_TOKEN),
+              files.agentToken(true),
+              files.agentToken(false),
               () -> tokensCreated.complete(null))
           .start();
     } catch (IOException e) {

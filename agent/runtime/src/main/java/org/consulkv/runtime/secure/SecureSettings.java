@@ -45,7 +45,7 @@ final class SecureSettings {
         common(files),
         files.read(SecureFiles.CLUSTER),
         "encrypt = " + quote(files.read(SecureFiles.GOSSIP_KEY)),
-        "acl { tokens { agent = " + quote(files.read(SecureFiles.AGENT_TOKEN)) + " } }",
+        "acl { tokens { agent = " + quote(files.agentToken(server)) + " } }",
         server
             ? certificate(files) + "auto_encrypt { allow_tls = true }"
             : "auto_encrypt { tls = true }");

@@ -28,7 +28,7 @@ class InitialTokensTest {
     var done = new AtomicBoolean();
     log.health().set(new ServerCondition(ServerCondition.Cause.DAMAGED_FILES, "a flipped bit"));
 
-    new InitialTokens(server, time, "management", "agent", () -> done.set(true)).start();
+    new InitialTokens(server, time, "management", "server", "agent", () -> done.set(true)).start();
     time.advance(Duration.ofSeconds(3));
 
     assertThat(time.failedTasks()).isEmpty();

@@ -72,7 +72,7 @@ class SecureModeTest {
 
     assertThat(first.role().canBootstrapAlone()).isTrue();
     assertThat(load("first", "server", "secure").acl()).isEqualTo(first.acl());
-    assertThat(contents()).isEqualTo(created).hasSize(19);
+    assertThat(contents()).isEqualTo(created).hasSize(21);
     for (Path file : created.keySet()) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
           .isEqualTo("rw-------");
@@ -120,7 +120,11 @@ class SecureModeTest {
 
     assertThat(one.node().datacenter()).isEqualTo("east");
     assertThat(two.role().canBootstrapAlone()).isFalse();
-    assertThat(List.of(two.acl(), client.acl())).containsOnly(one.acl());
+    assertThat(two.acl()).isEqualTo(one.acl());
+    assertThat(file("join-client.json"))
+        .content()
+        .contains(client.acl().tokens().agent())
+        .doesNotContain(one.acl().tokens().agent());
     assertThat(folder.resolve("two/secure/management.token"))
         .hasSameTextualContentAs(file("management.token"));
     assertThat(folder.resolve("client/secure/ca.pem")).hasSameTextualContentAs(file("ca.pem"));

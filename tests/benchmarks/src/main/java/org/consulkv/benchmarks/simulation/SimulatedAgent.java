@@ -117,7 +117,7 @@ final class SimulatedAgent {
     register(ServiceWatch.OLD_PORT);
     Cluster cluster = operations(router, Optional.empty(), new RpcMethods());
     var writer = new FencedWriter(cluster, machine.name(), () -> "");
-    var catalog = new NodeCatalog(cluster, writer, machine.name(), () -> "", _ -> {});
+    var catalog = new NodeCatalog(cluster, writer, machine.name(), () -> "", _ -> {}, () -> {});
     antiEntropy =
         AntiEntropy.start(
             state,

@@ -82,9 +82,12 @@ public final class CertificateAuthority {
   /// @param publicKey an elliptic curve key in X.509's encoding
   public record Sign(String node, CertificateRequest request, Bytes publicKey)
       implements Action<Signed> {
+    public static final String DENIED =
+        Denial.PHRASE + ": the agent's token needs node:write for its node";
+
     public static Permission permission(String node) {
       return Permission.of(Resource.NODE, Access.WRITE, node)
-          .deniedWith(Denial.PHRASE + ": the agent's token needs node:write for its node");
+          .deniedWith(DENIED);
     }
 
     @Override
