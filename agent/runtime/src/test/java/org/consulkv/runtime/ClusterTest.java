@@ -565,7 +565,8 @@ class ClusterTest {
             new FencedWriter(client, "node1", () -> "gone"),
             "node1",
             () -> "gone",
-            _ -> {}, () -> {});
+            _ -> {},
+            () -> {});
 
     assertThat(catalog.view()).isCompletedWithValue(CatalogView.EMPTY);
     assertThat(catalog.held(List.of("web"))).isCompleted();

@@ -48,6 +48,11 @@ public final class RegistryOperations {
   /// The catalog of the agent `node1`, which has no token.
   public static NodeCatalog catalog(Cluster cluster) {
     return new NodeCatalog(
-        cluster, new FencedWriter(cluster, "node1", () -> ""), "node1", () -> "", _ -> {}, () -> {});
+        cluster,
+        new FencedWriter(cluster, "node1", () -> ""),
+        "node1",
+        () -> "",
+        _ -> {},
+        () -> {});
   }
 }

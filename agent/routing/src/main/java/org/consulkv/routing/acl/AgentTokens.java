@@ -197,8 +197,8 @@ public final class AgentTokens {
     }
   }
 
-  /// Runs the action when the node's token must be requested again: the servers have refused it,
-  /// as after a restore, or the join token was replaced.
+  /// Runs the action when the node's token must be requested again: the servers have refused it, as
+  /// after a restore, or the join token was replaced.
   public void onOutdatedNodeToken(Runnable action) {
     exchangers.add(action);
     onChange(() -> {

@@ -5,10 +5,12 @@ import static org.consulkv.routing.tls.AutoEncryptCalls.SIGN;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.config.security.AutoEncryptConfig;
 import org.consulkv.config.source.ConfigException;
+import org.consulkv.membership.pool.RunningMember;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.CallAudit;
@@ -23,13 +25,11 @@ import org.consulkv.routing.tls.AutoEncryptCalls.SignResponse;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.security.acl.NodeTokens;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.slf4j.Logger;
-import java.util.function.Predicate;
-import org.consulkv.server.engine.operation.Action;
-import org.consulkv.server.security.acl.NodeTokens;
-import org.consulkv.membership.pool.RunningMember;
 import org.slf4j.LoggerFactory;
 
 /// Signs certificates for client agents whose token has `node:write` for their node, or is a [join

@@ -3,6 +3,7 @@ package org.consulkv.runtime.secure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -14,14 +15,13 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.security.acl.NewGrants;
 import org.consulkv.server.security.acl.NewToken;
+import org.consulkv.server.security.acl.NodeTokens;
 import org.consulkv.server.security.acl.PolicyOperations;
 import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Policy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import java.util.stream.Stream;
-import org.consulkv.server.security.acl.NodeTokens;
 import org.slf4j.LoggerFactory;
 
 /// Creates the agent tokens and the management token of a new cluster. Unlike `initial_management`,
@@ -56,7 +56,12 @@ final class InitialTokens {
   /// @param done runs, repeatedly, while the state of this server has the tokens, or is damaged so
   ///   that other servers resolve them
   InitialTokens(
-      Server server, Timers timers, String managementSecret, String serverSecret, String agentSecret, Runnable done) {
+      Server server,
+      Timers timers,
+      String managementSecret,
+      String serverSecret,
+      String agentSecret,
+      Runnable done) {
     this.server = server;
     this.timers = timers;
     this.managementSecret = managementSecret;
@@ -139,7 +144,8 @@ final class InitialTokens {
     List<NewGrants.Link> links = Stream.of(policies).map(it -> new NewGrants.Link("", it)).toList();
     var grants = new NewGrants(links, List.of(), List.of(), List.of());
     return new TokenWrites.Create(
-        new NewToken("", secret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
+        new NewToken(
+            "", secret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
   }
 
   /// A stale read of one row never waits.

@@ -67,7 +67,16 @@ record SecureFiles(Path directory) {
 
   /// The other files are derived from these at every start.
   private static final List<String> MIRRORED =
-      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, SERVER_TOKEN, MANAGEMENT_TOKEN, CERTIFICATE, KEY, CLUSTER);
+      List.of(
+          CA,
+          CA_KEY,
+          GOSSIP_KEY,
+          AGENT_TOKEN,
+          SERVER_TOKEN,
+          MANAGEMENT_TOKEN,
+          CERTIFICATE,
+          KEY,
+          CLUSTER);
 
   private static final Duration LIFE = Duration.ofDays(3650);
   private static final int GOSSIP_KEY_BYTES = 32;

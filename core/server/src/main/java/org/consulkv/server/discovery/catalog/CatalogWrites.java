@@ -15,13 +15,13 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.radix.WatchSet;
 
 /// The only way for clients and agents to register and deregister.

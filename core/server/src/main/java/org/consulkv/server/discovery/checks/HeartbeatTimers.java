@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.PresenceOutput;
@@ -27,11 +28,10 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
-import org.consulkv.state.catalog.Ownership;
-import org.consulkv.limits.caller.CallerId;
 import org.jspecify.annotations.Nullable;
 
 /// The deadlines of TTL checks during one leadership. A check gets its full TTL when it is first
@@ -183,7 +183,8 @@ final class HeartbeatTimers {
   /// As [TtlMonitor#heartbeat].
   ///
   /// @param locks must be unchanged when its result is applied
-  synchronized CompletableFuture<?> heartbeat(LeaderCheck check, Beat beat, Context context, List<Ownership> locks) {
+  synchronized CompletableFuture<?> heartbeat(
+      LeaderCheck check, Beat beat, Context context, List<Ownership> locks) {
     Deadline deadline = deadline(check);
     if (deadline.supersedes(beat, nowNanos()) || deadline.isExpired(beat)) {
       return DONE;
@@ -222,7 +223,12 @@ final class HeartbeatTimers {
       var result = new CheckResult(check.id(), beat.status(), beat.output());
       deadline.proposed = result;
       String logged = opened.isEmpty() && deadline.isRestored ? UNKNOWN_REQUEST : opened;
-      deadline.lastReport = writes.propose(check.reporter().report(List.of(result), logged), CallerId.SYSTEM, CommandProposer.NO_AUTHOR, locks);
+      deadline.lastReport =
+          writes.propose(
+              check.reporter().report(List.of(result), logged),
+              CallerId.SYSTEM,
+              CommandProposer.NO_AUTHOR,
+              locks);
     }
     // A new status or request that was refused, as for lack of memory, leaves the old one as it is.
     boolean isRefused = essential && deadline.lastReport.isCompletedExceptionally();

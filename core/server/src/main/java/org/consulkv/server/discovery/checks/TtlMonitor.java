@@ -16,11 +16,14 @@ import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.LockProtection;
 import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Ownership;
@@ -28,9 +31,6 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.consulkv.state.Outcome;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.slf4j.LoggerFactory;
 
 /// Makes the TTL checks of keys and of agentless instances critical when their heartbeats stop. The
@@ -141,7 +141,10 @@ public final class TtlMonitor {
     List<Ownership> locks = authorizeLocks(check, beat, context);
     Term current = Objects.requireNonNullElseGet(term, this::beforeStart);
     try {
-      return current.deadlines.heartbeat(check, beat, context, locks).thenAccept(TtlMonitor::requireApplied);
+      return current
+          .deadlines
+          .heartbeat(check, beat, context, locks)
+          .thenAccept(TtlMonitor::requireApplied);
     } finally {
       if (current.deadlines.takeEarlierVisit()) {
         timers.after(Duration.ZERO, current.task::wake);

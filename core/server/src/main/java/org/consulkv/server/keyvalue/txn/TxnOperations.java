@@ -19,11 +19,11 @@ import org.consulkv.server.keyvalue.kv.ChangeMessage;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
-import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 
 /// The operations of transactions. A denied part is no error: it rolls the transaction back.

@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
-import org.consulkv.server.engine.permission.Denial;
-import org.consulkv.server.engine.permission.Access;
-import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.radix.WatchSet;
 
 /// Gives each client agent of a `-secure` cluster a token that may write only its node (ADR 0248).

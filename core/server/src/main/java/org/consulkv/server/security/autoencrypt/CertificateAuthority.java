@@ -86,8 +86,7 @@ public final class CertificateAuthority {
         Denial.PHRASE + ": the agent's token needs node:write for its node";
 
     public static Permission permission(String node) {
-      return Permission.of(Resource.NODE, Access.WRITE, node)
-          .deniedWith(DENIED);
+      return Permission.of(Resource.NODE, Access.WRITE, node).deniedWith(DENIED);
     }
 
     @Override
