@@ -12,26 +12,22 @@ import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.machine.Programs;
 import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 @ProgramTier
 class VaultTest {
-  private static final String AGENTLESS = "agentless";
 
   @TempDir Path directory;
 
+  @SuppressWarnings("NullAway.Init") // each test starts the server
   private Integration consul;
+
   private String storageToken = "";
   private String unsealKey = "";
   private String rootToken = "";
 
-  @BeforeEach
-  void startServer(TestInfo test) throws IOException {
-    boolean agentless = test.getTags().contains(AGENTLESS);
+  private void startServer(boolean agentless) throws IOException {
     consul = new Integration(directory, "agentless { enabled = " + agentless + " }");
     storageToken = consul.token(agentless ? "vault-agentless" : "vault");
   }
@@ -43,6 +39,7 @@ class VaultTest {
 
   @Test
   void aStandbyTakesOverWithTheSecretsWhenTheActiveInstanceCrashes() throws IOException {
+    startServer(false);
     Vault first = start();
     awaitRegistered("active", first);
     Vault second = start();
@@ -65,8 +62,8 @@ class VaultTest {
   }
 
   @Test
-  @Tag(AGENTLESS)
   void registersAndLocksWithoutAnAgentOfItsOwn() throws IOException {
+    startServer(true);
     Vault vault = start();
     awaitRegistered("active", vault);
 
@@ -88,6 +85,7 @@ class VaultTest {
 
   @Test
   void theSecretsEngineCreatesAndRevokesTokens() throws IOException {
+    startServer(false);
     Vault vault = start();
     awaitActive(vault);
     consul.manage("PUT", "kv/config/a", "1");

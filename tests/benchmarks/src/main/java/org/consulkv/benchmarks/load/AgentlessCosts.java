@@ -65,7 +65,9 @@ record AgentlessCosts(int others) implements Scenario {
     var kinds = new LinkedHashMap<String, Kind>();
     kinds.put("HTTP lookup", new Kind(change, get(CatalogLookups.health(SERVICE))));
     kinds.put("DNS lookup", new Kind(change, (target, _) -> target.dns.resolveService(SERVICE)));
-    kinds.put("agent's lookup", new Kind(change, get("/v1/agent/health/service/name/" + SERVICE)));
+    kinds.put(
+        "agent's lookup",
+        new Kind(change, get("/v1/agent/health/service/name/" + SERVICE + "?agentless")));
     kinds.put(
         "registration",
         new Kind((target, number) -> target.send(deregistration(number % OWN)), change));
