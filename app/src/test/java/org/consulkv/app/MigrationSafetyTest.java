@@ -52,7 +52,7 @@ class MigrationSafetyTest {
       assertThat(agent.get("/v1/kv/before?raw")).isEqualTo("200 kept");
 
       assertThat(agent.consul("snapshot", "restore", "-force", file))
-          .endsWith("Restored snapshot\n");
+          .contains("\nRestored snapshot\nWarning: server ");
       assertThat(agent.get("/v1/kv/before?raw")).startsWith("404");
     }
   }

@@ -185,7 +185,7 @@ class MigrationTest {
 
       assertThat(documented("new:8500 old.snap", 0, agent.port))
           .startsWith("0 Imported by")
-          .endsWith("Restored snapshot\n");
+          .contains("\nRestored snapshot\nWarning: server ");
 
       for (Map.Entry<String, String> answer : ANSWERS.entrySet()) {
         assertThat(elements(get(agent.client(), answer.getValue())))
@@ -206,10 +206,10 @@ class MigrationTest {
               "kv/missing",
               "333",
               "kv/empty?index=5000&wait=30s",
-              "1000346")
+              "\\d{16}") // the index of the restore
           .forEach((path, index) -> {
             try (Response response = agent.client().withToken(TOKEN).get("/v1/" + path).send()) {
-              assertThat(response.header("X-Consul-Index")).as(path).isEqualTo(index);
+              assertThat(response.header("X-Consul-Index")).as(path).matches(index);
             }
           });
     }
