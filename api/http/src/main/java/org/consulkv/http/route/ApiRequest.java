@@ -1,6 +1,5 @@
 package org.consulkv.http.route;
 
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,10 +49,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the connection's event loop, except the methods that send.
 public final class ApiRequest implements Admission {
-  /// Hardly any client gives up sooner. Shorter delays are too close to those between agents to
-  /// order requests by.
-  private static final Duration MIN_DELAY = Duration.ofMillis(500);
-
   private static final int SHORT_JSON_BYTES = 256;
 
   private final Api api;
@@ -75,17 +69,10 @@ public final class ApiRequest implements Admission {
   private List<String> ignoredParameters = List.of();
   private boolean agentless;
   private String warning = "";
-  private boolean abandoned;
   private volatile boolean hasChanged;
 
   private volatile boolean isAnswered;
-  private Duration delay = Duration.ZERO;
-
-  /// Null unless it is a write of this agent's own client, whose order is kept.
-  private WriteOrder.@Nullable Turn turn;
-
-  /// No part of its delay or age, which would make it look older than the writes before it.
-  private long turnWaitNanos;
+  private final Arrival arrival = new Arrival(this);
 
   /// Null until the request is passed to the gateway.
   private @Nullable Envelope envelope;
@@ -181,27 +168,12 @@ public final class ApiRequest implements Admission {
 
   /// Passes the request to the gateway, which forwards it or calls its endpoint.
   public void serve() {
-    WriteSubjects subjects = origin == null && isWrite() ? route.subjects() : null;
-    if (subjects != null) {
-      turn =
-          api.writeOrder.enter(
-              effectiveToken(), subjects.mayGiveUp().test(this), subjects.of(this));
-    }
-    if (turn == null || !turn.waits()) {
-      serveNow();
-      return;
-    }
-    follow(
-        turn.await(RequestBudget.knownCallerId(this), bodyBytes()),
-        _ -> {
-          turnWaitNanos = api.clock().nanos() - startNanos;
-          serveNow();
-        });
+    arrival.inTurn(this::serveNow);
   }
 
   private void serveNow() {
     if (isWrite() && (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE))) {
-      measureDelay(); // a reset closes the socket as soon as this request has been read
+      arrival.measureDelay(); // a reset closes the socket as soon as this request has been read
     }
     if (route.beginsRetryableWrite(this)) {
       follow(api.forwarder().beginWrite(), attempt -> admit(enclose(true, charge(), attempt)));
@@ -225,41 +197,23 @@ public final class ApiRequest implements Admission {
   /// connection. So the event loop first polls its sockets again, as it does before a task that
   /// another task has scheduled.
   public CompletableFuture<Boolean> detectAbandonment() {
-    var result = new CompletableFuture<Boolean>();
-    EventLoop loop = exchange().loop();
-    Runnable test =
-        () -> {
-          abandoned = origin == null && exchange().hasClientLeft();
-          measureDelay();
-          result.complete(abandoned);
-        };
-    loop.execute(() -> {
-      var _ = loop.schedule(test, 0, TimeUnit.NANOSECONDS);
-    });
-    return result;
-  }
-
-  private void measureDelay() {
-    Duration waited = exchange().sinceArrival().minusNanos(turnWaitNanos);
-    if (waited.compareTo(MIN_DELAY) >= 0) {
-      delay = waited;
-    }
+    return arrival.detectAbandonment();
   }
 
   /// The last result of [#detectAbandonment]; false without one.
   public boolean isAbandoned() {
-    return abandoned;
+    return arrival.isAbandoned;
   }
 
   /// How long the request had waited in this agent at the last [#detectAbandonment]; zero unless
   /// its client may have given up.
   public Duration delay() {
-    return delay;
+    return arrival.delay;
   }
 
   /// Whether the request is abandoned or has a delay, so that its client may have sent a newer one.
   public boolean isLate() {
-    return abandoned || delay.isPositive();
+    return isAbandoned() || delay().isPositive();
   }
 
   /// As [Routable#runHere]. Any thread.
@@ -366,8 +320,7 @@ public final class ApiRequest implements Admission {
 
   @Override
   public Duration age() {
-    long hereNanos = api.clock().nanos() - startNanos - turnWaitNanos;
-    return isWrite() ? exchange().age().plus(delay).plusNanos(hereNanos) : Duration.ZERO;
+    return isWrite() ? arrival.age() : Duration.ZERO;
   }
 
   @Override
@@ -683,9 +636,7 @@ public final class ApiRequest implements Admission {
       reply.header(Headers.IGNORED_PARAMETERS, String.join(", ", ignoredParameters));
     }
     isAnswered = true;
-    if (turn != null) {
-      turn.end();
-    }
+    arrival.answered();
     exchange().send((isReplayed ? reply.asReplay() : reply).reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(api.clock().nanos() - startNanos, reply.status());

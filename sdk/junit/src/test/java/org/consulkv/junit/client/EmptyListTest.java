@@ -7,12 +7,14 @@ import org.consulkv.client.ConsulClient;
 import org.consulkv.client.LoadBalancer;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A balancer loses its last instance.
 @ConsulTest
+@ProcessTier
 class EmptyListTest {
   private static final LoadBalancer.Options PATIENT =
       LoadBalancer.Options.DEFAULT.withEmptyGracePeriod(Duration.ofHours(1));

@@ -34,6 +34,9 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
   final CompletableFuture<Answered<R>> result = new CompletableFuture<>();
   private final Action<R> action;
 
+  /// It waits once, so that later writes cannot starve it.
+  private boolean hasAwaitedEarlier;
+
   ActionRequest(Gateway gateway, Envelope envelope, Action<R> action, QueryOptions options) {
     super(gateway, envelope, options);
     this.action = action;
@@ -52,7 +55,15 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     boolean leavesExecutor =
         history.has(History.Event.WAITED) && history.barrier() != null && !action.isQuery();
     requireRoom(context);
-    requireOrder(context);
+    List<WriteSubject> subjects = action.subjects();
+    if (!subjects.isEmpty() && envelope.priority() != Priority.ADMITTED) {
+      CompletableFuture<?> earlier = takePlace(context, subjects);
+      if (!earlier.isDone() && !hasAwaitedEarlier) {
+        hasAwaitedEarlier = true;
+        pass(history, context.caller().id()).repeatAfter(earlier);
+        return;
+      }
+    }
     if (action.hasEffect()) {
       envelope.ticket().markEffect();
     }
@@ -63,6 +74,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
                     it -> envelope.trace().call(() -> action.run(it)), context.mayBlock())
             : envelope.trace().call(() -> runNow(context, history));
     countPriorityWrite(context, outcome);
+    gateway.engine().overtaken().running(context.caller().accessor(), subjects, outcome);
     // Only these wait for nothing but the log. Others may wait for an identity provider, an upload
     // or another datacenter, and would keep their permit from requests that could run.
     boolean keepsPermit = action instanceof RetryableAction<?> && !action.isQuery();
@@ -86,14 +98,14 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
         });
   }
 
-  private void requireOrder(Context context) {
-    List<WriteSubject> subjects = action.subjects();
-    if (!subjects.isEmpty() && envelope.priority() != Priority.ADMITTED) {
-      Engine engine = gateway.engine();
-      long nowNanos = engine.clock().nanos();
-      long sentNanos = envelope.ticket().sentNanos().orElse(nowNanos) - action.age().toNanos();
-      engine.overtaken().admit(context.caller().accessor(), subjects, sentNanos, nowNanos);
-    }
+  /// Refuses a write that was overtaken, and otherwise returns the end of those before it.
+  private CompletableFuture<?> takePlace(Context context, List<WriteSubject> subjects) {
+    Engine engine = gateway.engine();
+    String accessor = context.caller().accessor();
+    long nowNanos = engine.clock().nanos();
+    long sentNanos = envelope.ticket().sentNanos().orElse(nowNanos) - action.age().toNanos();
+    engine.overtaken().admit(accessor, subjects, sentNanos, nowNanos);
+    return engine.overtaken().earlierThan(accessor, subjects);
   }
 
   /// Whether the action adds a command to the log without ever having had a permit.

@@ -2,7 +2,11 @@ package org.consulkv.server.engine.operation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.OverloadException;
 
@@ -22,6 +26,11 @@ public final class OvertakenWrites {
   private static final long LIMIT_BYTES = 4 << 20;
 
   private static final int ENTRY_BYTES = 160;
+
+  private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(true);
+
+  /// The latest write in progress, by accessor and path.
+  private final Map<String, CompletableFuture<?>> running = new ConcurrentHashMap<>();
 
   /// By accessor and path.
   private final BoundedCache<String, Long> givenUpNanos = new BoundedCache<>(() -> LIMIT_BYTES);
@@ -44,6 +53,32 @@ public final class OvertakenWrites {
         remember(accessor + subject.path(), sentNanos);
       }
     }
+  }
+
+  /// Notes a write until it has ended. Plain keys are left out, because most writes are those.
+  public void running(String accessor, List<WriteSubject> subjects, CompletableFuture<?> write) {
+    for (WriteSubject subject : subjects) {
+      if (!subject.isGivenUp() && !subject.isKey()) {
+        String key = accessor + subject.path();
+        running.put(key, write);
+        AsyncErrors.whenDone(write, (_, _) -> running.remove(key, write));
+      }
+    }
+  }
+
+  /// Completes when the running writes have ended whose subjects this one gives up; never fails. It
+  /// would not find their results in the state, or pass them in the queue of the log.
+  public CompletableFuture<?> earlierThan(String accessor, List<WriteSubject> subjects) {
+    CompletableFuture<?> all = NONE;
+    for (WriteSubject subject : subjects) {
+      for (String path : subject.isGivenUp() ? subject.lineage() : List.<String>of()) {
+        CompletableFuture<?> write = running.get(accessor + path);
+        if (write != null) {
+          all = CompletableFuture.allOf(all, write.handle((_, _) -> true));
+        }
+      }
+    }
+    return all;
   }
 
   private boolean isOvertaken(String accessor, WriteSubject subject, long sentNanos) {

@@ -123,6 +123,10 @@ public record WriteSubject(String path, boolean isGivenUp) {
     return verb == CatalogVerb.DELETE || verb == CatalogVerb.DELETE_CAS;
   }
 
+  boolean isKey() {
+    return path.startsWith("key/");
+  }
+
   public WriteSubject givenUp() {
     return givenUpIf(true);
   }

@@ -1,0 +1,88 @@
+package org.consulkv.http.route;
+
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The place of a request among those of its client: its turn in the [WriteOrder], how long it has
+/// waited, and whether the client is still there.
+///
+/// Threading: as its [ApiRequest].
+final class Arrival {
+  /// Hardly any client gives up sooner. Shorter delays are too close to those between agents to
+  /// order requests by.
+  private static final Duration MIN_DELAY = Duration.ofMillis(500);
+
+  private final ApiRequest request;
+  boolean isAbandoned;
+  Duration delay = Duration.ZERO;
+
+  /// Null unless it is a write of this agent's own client, whose order is kept.
+  private WriteOrder.@Nullable Turn turn;
+
+  /// No part of its delay or age, which would make it look older than the writes before it.
+  private long turnWaitNanos;
+
+  Arrival(ApiRequest request) {
+    this.request = request;
+  }
+
+  /// Runs a step on the event loop, when the writes that must precede this one are answered.
+  void inTurn(Runnable step) {
+    WriteSubjects subjects = request.route().subjects();
+    if (subjects != null && request.isWrite() && request.origin().isEmpty()) {
+      boolean mayGiveUp = subjects.mayGiveUp().test(request);
+      turn =
+          request.api().writeOrder.enter(request.effectiveToken(), mayGiveUp, subjects.of(request));
+    }
+    if (turn == null || !turn.waits()) {
+      step.run();
+      return;
+    }
+    request.follow(
+        turn.await(RequestBudget.knownCallerId(request), request.bodyBytes()),
+        _ -> {
+          turnWaitNanos = nanosHere();
+          step.run();
+        });
+  }
+
+  void answered() {
+    if (turn != null) {
+      turn.end();
+    }
+  }
+
+  /// As [ApiRequest#detectAbandonment].
+  CompletableFuture<Boolean> detectAbandonment() {
+    var result = new CompletableFuture<Boolean>();
+    EventLoop loop = request.exchange().loop();
+    Runnable test =
+        () -> {
+          isAbandoned = request.origin().isEmpty() && request.exchange().hasClientLeft();
+          measureDelay();
+          result.complete(isAbandoned);
+        };
+    loop.execute(() -> {
+      var _ = loop.schedule(test, 0, TimeUnit.NANOSECONDS);
+    });
+    return result;
+  }
+
+  void measureDelay() {
+    Duration waited = request.exchange().sinceArrival().minusNanos(turnWaitNanos);
+    if (waited.compareTo(MIN_DELAY) >= 0) {
+      delay = waited;
+    }
+  }
+
+  Duration age() {
+    return request.exchange().age().plus(delay).plusNanos(nanosHere() - turnWaitNanos);
+  }
+
+  private long nanosHere() {
+    return request.api().clock().nanos() - request.startNanos();
+  }
+}
