@@ -203,13 +203,6 @@ final class Subscription<E> {
     return !(subject instanceof Action<?>);
   }
 
-  /// Whether a server of this datacenter may wait for others before it answers.
-  boolean mayFailOver() {
-    return key.datacenter().isEmpty()
-        && subject instanceof Action<?> action
-        && action.mayFailOver();
-  }
-
   /// Whether the agent has seen a state with this index, and the view is from an earlier one.
   boolean isBehind(long index) {
     return known.stateIndex() < index
@@ -309,7 +302,7 @@ final class Subscription<E> {
 
   /// Whether the running call for stale readers has already taken longer than a reader's timeout.
   boolean hangs(Duration timeout) {
-    return !mayFailOver() && stale.exceeds(timeout);
+    return !key.mayFailOver() && stale.exceeds(timeout);
   }
 
   boolean isClosed() {

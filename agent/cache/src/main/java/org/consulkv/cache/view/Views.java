@@ -41,6 +41,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.server.engine.view.Subject;
@@ -115,7 +116,12 @@ public final class Views implements AutoCloseable {
   final ViewHistory selections;
 
   /// @param datacenter empty for this one
-  record Key(Subject<?> subject, String datacenter, Bytes tokenHash) {}
+  record Key(Subject<?> subject, String datacenter, Bytes tokenHash) {
+    /// Whether a server of this datacenter may wait for others before it answers.
+    boolean mayFailOver() {
+      return datacenter.isEmpty() && subject instanceof Action<?> action && action.mayFailOver();
+    }
+  }
 
   /// Creates the cache, and declares its operations to the context's cluster.
   ///
@@ -475,7 +481,7 @@ public final class Views implements AutoCloseable {
   private void timedOut(Subscription<?> subscription, Demand demand, CompletableFuture<?> answer) {
     Runnable giveUp =
         () -> answer.completeExceptionally(NoViewException.outage("no answer in time"));
-    if (!subscription.mayFailOver()) {
+    if (!subscription.key().mayFailOver()) {
       giveUp.run();
       return;
     }

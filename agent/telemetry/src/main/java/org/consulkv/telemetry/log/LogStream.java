@@ -1,7 +1,7 @@
 package org.consulkv.telemetry.log;
 
 import org.consulkv.config.telemetry.LogLevel;
-import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ReadScope;
 
 /// Live streams of log lines, for `consul monitor`.
 public interface LogStream {
@@ -11,7 +11,7 @@ public interface LogStream {
     boolean offer(String line);
 
     /// The present permissions of the reader. Lines have nothing that these do not cover.
-    Authorizer reader();
+    ReadScope reader();
   }
 
   /// Ends the stream. Repeated calls have no effect.

@@ -8,8 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.RequestTrace.Phase;
-import org.consulkv.server.engine.permission.Access;
-import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ReadScope;
 import org.consulkv.server.engine.permission.Resource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
@@ -53,14 +52,14 @@ final class LogVisibility {
   /// Starts the id of a key's own check, and is followed by the key.
   private static final String KEY_CHECK = "key:";
 
-  private final Authorizer reader;
+  private final ReadScope reader;
   private final boolean readsAll;
   private final boolean showsAll;
 
-  LogVisibility(Authorizer reader) {
+  LogVisibility(ReadScope reader) {
     this.reader = reader;
     readsAll = reads(Resource.values());
-    showsAll = readsAll && reader.allows(Resource.ACL, Access.WRITE);
+    showsAll = readsAll && reader.readsSecrets();
   }
 
   boolean showsAll() {
@@ -93,7 +92,7 @@ final class LogVisibility {
   }
 
   private boolean reads(Resource... resources) {
-    return Stream.of(resources).allMatch(resource -> reader.allows(resource, Access.READ));
+    return reader.includes(resources);
   }
 
   private static boolean isPlain(@Nullable Object value) {

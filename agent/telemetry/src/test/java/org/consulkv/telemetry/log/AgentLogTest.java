@@ -15,6 +15,7 @@ import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ReadScope;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
 import org.junit.jupiter.api.AfterEach;
@@ -99,8 +100,8 @@ class AgentLogTest {
       }
 
       @Override
-      public Authorizer reader() {
-        return permissions;
+      public ReadScope reader() {
+        return ReadScope.of(permissions);
       }
     };
   }

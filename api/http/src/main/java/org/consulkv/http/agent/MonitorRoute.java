@@ -11,7 +11,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ReadScope;
 import org.consulkv.telemetry.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.
@@ -33,16 +33,16 @@ public record MonitorRoute(LogStream logs) {
                 () -> ApiRequest.badRequest("Bad request: Unknown log level: " + requested));
     boolean json = request.query().has(Parameter.LOGJSON);
     ResponseStream answer = request.exchange().stream(request.reply(200));
-    var lines = new Lines(answer, new AtomicReference<>(request.caller().authorizer()));
+    var lines = new Lines(answer, new AtomicReference<>(ReadScope.of(request.caller())));
     LogStream.Subscription subscription = logs.subscribe(level, json, lines);
     EndlessResponse.start(
         request,
         answer,
-        () -> lines.permissions.set(request.caller().authorizer()),
+        () -> lines.permissions.set(ReadScope.of(request.caller())),
         subscription::close);
   }
 
-  private record Lines(ResponseStream answer, AtomicReference<Authorizer> permissions)
+  private record Lines(ResponseStream answer, AtomicReference<ReadScope> permissions)
       implements LogStream.Sink {
     @Override
     public boolean offer(String line) {
@@ -50,7 +50,7 @@ public record MonitorRoute(LogStream logs) {
     }
 
     @Override
-    public Authorizer reader() {
+    public ReadScope reader() {
       return Objects.requireNonNull(permissions.get());
     }
   }
