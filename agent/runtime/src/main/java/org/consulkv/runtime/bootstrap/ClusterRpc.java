@@ -31,7 +31,6 @@ import org.consulkv.runtime.bootstrap.ClusterCalls.Consent;
 import org.consulkv.runtime.bootstrap.ClusterCalls.Identity;
 import org.consulkv.runtime.bootstrap.ClusterCalls.ServerId;
 import org.consulkv.runtime.bootstrap.RecoveryDetector.ClusterIdentityClient;
-import org.consulkv.server.engine.peer.Backups;
 import org.consulkv.server.engine.peer.ChecksumReport;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ServerClient;
@@ -102,8 +101,9 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
   }
 
   /// Registers the handler that lists this server's backups.
-  public static void addBackupsMethod(RpcMethods rpcMethods, Backups backups, Executor mayBlock) {
-    serve(rpcMethods, BACKUPS, _ -> backups.local(mayBlock).thenApply(BackupFiles::new));
+  public static void addBackupsMethod(
+      RpcMethods rpcMethods, Supplier<CompletableFuture<List<String>>> files) {
+    serve(rpcMethods, BACKUPS, _ -> files.get().thenApply(BackupFiles::new));
   }
 
   /// Registers the handler for servers that compare their cluster identity with this server's.

@@ -250,7 +250,8 @@ public record ServerNode(
         id -> server.capability(RaftOperations.class).removePeer(id),
         dependencies.resources().blocking());
     ClusterRpc.addBackupsMethod(
-        rpcMethods, server.capability(Backups.class), dependencies.resources().blocking());
+        rpcMethods,
+        () -> server.capability(Backups.class).local(dependencies.resources().blocking()));
     return log.bootstrap()
         .map(durable -> {
           ServerBootstrapState bootstrapState =
