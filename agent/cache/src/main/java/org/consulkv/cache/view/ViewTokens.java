@@ -137,7 +137,7 @@ final class ViewTokens implements AutoCloseable {
     return call(new ResolveToken(accessor, token.hash), token.datacenter, "")
         .thenAccept(reply -> {
           boolean isGone = accessor.isEmpty() || !accessor.equals(reply.value().accessor());
-          long permissions = reply.value().permissions().compile().rulesDigest();
+          long permissions = reply.value().rulesDigest();
           views.invalidate(
               (view, sent) ->
                   view.tokenHash().equals(token.hash)

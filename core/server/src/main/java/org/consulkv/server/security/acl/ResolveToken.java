@@ -34,7 +34,12 @@ public record ResolveToken(String accessor, Bytes secretHash)
     this("", Bytes.EMPTY);
   }
 
-  public record Resolution(PortableRules permissions, String accessor) {}
+  public record Resolution(PortableRules permissions, String accessor) {
+    /// The hash of the rules, as a reply's provenance has it.
+    public long rulesDigest() {
+      return permissions.compile().rulesDigest();
+    }
+  }
 
   @Override
   public boolean isQuery() {
