@@ -1,17 +1,11 @@
 package org.consulkv.state.catalog;
 
 import java.util.Optional;
-import java.util.UUID;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
-import org.consulkv.state.kv.KvEntry;
-import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
-import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /// The owner of a catalog entry or prepared query, which decides the permission that a change of
@@ -37,13 +31,9 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
     /// The caller may direct the probes of this node, or of the servers if the name is empty. It
     /// has no owner.
     PROBES,
-    /// The locks of a session, by its id. The owner is a hash of their keys.
+    /// The locks of a session, by its id. The owner is a hash of their keys, which
+    /// `AuthorizedCommand` computes.
     LOCKS
-  }
-
-  /// See [Kind#LOCKS].
-  public static Ownership ofLocks(StateView state, SessionId session) {
-    return of(state, Kind.LOCKS, "", session.text());
   }
 
   /// See [Kind#PROBES].
@@ -59,8 +49,7 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
           case NODE_ID ->
               Optional.ofNullable(state.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next())
                   .map(Node::name);
-          case PROBES -> Optional.empty();
-          case LOCKS -> SessionId.parse(id).map(session -> hashOfLocks(state, session));
+          case PROBES, LOCKS -> Optional.empty();
           case SERVICE -> serviceName(state, node, id);
           case CHECK ->
               state
@@ -72,17 +61,6 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
                   .map(query -> (query.isTemplate() ? "template:" : "query:") + query.name());
         };
     return new Ownership(kind, node, id, owner.orElse(null));
-  }
-
-  private static String hashOfLocks(StateView state, SessionId session) {
-    UUID hash = new UUID(0, 0);
-    TreeScan<KvEntry> locks = state.all(KvTable.SESSION, session, WatchSet.NONE);
-    for (KvEntry entry = locks.next(); entry != null; entry = locks.next()) {
-      hash =
-          UUID.nameUUIDFromBytes(
-              Bytes.utf8(hash.toString()).concat(entry.key().encoded()).shared());
-    }
-    return hash.toString();
   }
 
   /// A check keeps the old name of a service that was renamed.

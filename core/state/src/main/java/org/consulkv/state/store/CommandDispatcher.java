@@ -67,7 +67,7 @@ final class CommandDispatcher {
       case CaCommand ca -> CaApply.apply(txn, ca);
       case ServiceCaCommand ca -> ServiceCaApply.apply(txn, ca);
       case AuthorizedCommand authorized ->
-          authorized.owners().stream().allMatch(owner -> owner.holdsIn(txn))
+          authorized.ownersHoldIn(txn)
               ? apply(txn, usage, upload, authorized.command())
               : new Outcome.OwnerChanged();
       case Command.Ignored ignored -> new Outcome.Ignored(ignored.kind());

@@ -121,7 +121,8 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
     Bytes first = overtaking;
     if (first != null) {
       overtaking = null;
-      var _ = propose(first);
+      entries++;
+      var _ = machine.apply(List.of(first));
     }
     entries++;
     return CompletableFuture.completedFuture(machine.apply(List.of(command)).getFirst());

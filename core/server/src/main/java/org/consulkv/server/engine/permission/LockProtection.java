@@ -20,6 +20,7 @@ import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionOwner;
 import org.consulkv.state.session.SessionTable;
+import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 
@@ -34,7 +35,8 @@ import org.consulkv.state.txn.TxnOp;
 /// service's writers. Otherwise anybody could keep a foreign instance from deregistering.
 ///
 /// The session may acquire another lock while the command waits. So the command carries the
-/// [locks][Ownership#ofLocks] that were authorized, and apply refuses it if they have changed.
+/// [locks][AuthorizedCommand#locksOf] that were authorized, and apply refuses it if they have
+/// changed.
 public final class LockProtection {
   /// Bounds the work for each request. Beyond it, the caller must be able to write all keys.
   private static final int MAX_TESTED_LOCKS = 4_096;
@@ -68,7 +70,7 @@ public final class LockProtection {
     }
     return foreign.isEmpty() || state.version() < StateVersion.AUTHORIZED_LOCKS
         ? List.of()
-        : foreign.stream().map(session -> Ownership.ofLocks(state, session.id())).toList();
+        : foreign.stream().map(session -> AuthorizedCommand.locksOf(state, session.id())).toList();
   }
 
   /// Whether the caller has the creator's token, or one with the same rules.
