@@ -78,10 +78,10 @@ final class KeyValueComponents {
         new KvMaintenance(
             writes, store::snapshot, clock, timers, guard, syncs, config.limits().history());
 
+    var backups = new Backups(config.asMember().name(), context.pool(), context.calls());
     Capabilities capabilities = engine.capabilities;
     capabilities
-        .provide(
-            Backups.class, new Backups(config.asMember().name(), context.pool(), context.calls()))
+        .provide(Backups.class, backups)
         .provide(LockDelays.class, lockDelays)
         .provide(Transactions.class, transactions)
         .provide(Sessions.class, sessions)
