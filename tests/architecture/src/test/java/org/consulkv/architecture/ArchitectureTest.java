@@ -218,13 +218,14 @@ class ArchitectureTest {
   }
 
   /// Private members of a library can change in any release. The exceptions access our own classes,
-  /// or a record that the caller passes for that purpose.
+  /// or a record that the caller passes for that purpose. Only `OpenSegment` reaches into a library
+  /// (ADR 0227).
   @Test
   void nothingOpensPrivateMembersByReflection() {
     onlyUsedBy(
         "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
         "state\\.HeapSize|server\\.format\\.json\\.RecordAccess|client\\.RecordBinder"
-            + "|testkit\\..*|.*\\.jmh_generated\\..*");
+            + "|consensus\\.ratis\\.OpenSegment|testkit\\..*|.*\\.jmh_generated\\..*");
   }
 
   /// A mapping names components by strings, which are checked when its class is initialized.
