@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
@@ -13,6 +12,7 @@ import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
+import org.consulkv.registry.local.SavedJson.Owner;
 import org.consulkv.server.engine.error.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,21 +124,12 @@ final class DefinitionReload {
         files.removeCheck(check.id());
       }
     }
-    saved.services().stream()
-        .filter(service -> !defined.contains(service.id()))
-        .forEach(service -> failUnreadableChecks(service, files));
-  }
-
-  /// Without its checks, a service would pass. An unreadable file does not name its service, so
-  /// this finds only the checks that have a default id.
-  private void failUnreadableChecks(LocalService service, RegistrationFiles files) {
-    String single = "service:" + service.id();
-    Stream<String> numbered =
-        Stream.iterate(1, number -> number + 1)
-            .map(number -> single + ":" + number)
-            .takeWhile(files::hasCheck);
-    Stream.concat(Stream.of(single).filter(files::hasCheck), numbered)
-        .filter(id -> state.check(id).isEmpty())
-        .forEach(id -> state.put(LocalCheck.unreadable(id, service)));
+    for (Owner owner : files.owners(state.services().stream().map(LocalService::id))) {
+      LocalService service = state.service(owner.serviceId()).orElse(null);
+      if (state.check(owner.checkId()).isEmpty()
+          && (service != null || owner.serviceId().isEmpty())) {
+        state.put(LocalCheck.unreadable(state.node().name(), owner.checkId(), service));
+      }
+    }
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.registry.local;
 
+import java.util.List;
 import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.CheckSettings.Origin;
@@ -63,28 +64,18 @@ public record LocalCheck(
   }
 
   /// Creates the critical check that stands for one whose saved file cannot be read.
-  static LocalCheck unreadable(String id, LocalService owner) {
-    Service service = owner.service();
+  ///
+  /// @param owner null for the node
+  static LocalCheck unreadable(String node, String id, @Nullable LocalService owner) {
     Check check =
         new Check(
-            service.node(),
-            id,
-            id,
-            Check.CRITICAL,
-            "",
-            "",
-            service.id(),
-            service.name(),
-            service.tags(),
-            "",
-            "",
-            "",
-            0,
-            Check.Definition.NONE,
-            0,
-            0);
-    return new LocalCheck(check, null, owner.token(), Origin.REMOTE)
-        .unableToRun("its saved file is corrupt; register the service again");
+            node, id, id, Check.CRITICAL, "", "",
+            owner == null ? "" : owner.id(),
+            owner == null ? "" : owner.service().name(),
+            owner == null ? List.of() : owner.service().tags(),
+            "", "", "", 0, Check.Definition.NONE, 0, 0);
+    return new LocalCheck(check, null, owner == null ? "" : owner.token(), Origin.REMOTE)
+        .unableToRun("its saved file is corrupt; register the check again, or deregister it");
   }
 
   public String id() {

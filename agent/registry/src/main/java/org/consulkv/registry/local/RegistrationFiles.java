@@ -16,12 +16,16 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.registry.local.SavedJson.Heartbeat;
+import org.consulkv.registry.local.SavedJson.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The files in the data directory with services and checks that were registered through the API,
 /// one file each: `services/`, `checks/`, and the last heartbeats of TTL checks in `checks/state/`.
 /// A file is named after the SHA-256 digest of the folded id and replaced as a whole.
+///
+/// Without one of its checks a service could pass, so the service of an unreadable check must be
+/// known. The id `service:ID` names it. For any other id, a file in `checks/owners/` does.
 ///
 /// Threading: thread-safe, as long as two threads do not write the same file. All methods may
 /// block.
@@ -31,6 +35,7 @@ final class RegistrationFiles {
   private final Path services;
   private final Path checks;
   private final Path heartbeats;
+  private final Path owners;
   private final String node;
 
   /// @param directory the data directory
@@ -38,10 +43,12 @@ final class RegistrationFiles {
     services = directory.resolve("services");
     checks = directory.resolve("checks");
     heartbeats = checks.resolve("state");
+    owners = checks.resolve("owners");
     this.node = node;
     try {
       DurableFiles.createDirectories(services);
       DurableFiles.createDirectories(heartbeats);
+      DurableFiles.createDirectories(owners);
     } catch (IOException e) {
       throw new UncheckedIOException("creating directories in " + directory, e);
     }
@@ -56,12 +63,16 @@ final class RegistrationFiles {
   }
 
   void save(LocalCheck check) {
+    if (!check.id().equals(singleId(check.serviceId()))) {
+      writeUnsynced(owners, check.id(), SavedJson.owner(new Owner(check.id(), check.serviceId())));
+    }
     write(checks, check.id(), SavedJson.check(check));
   }
 
-  /// Deletes the files of a check and its heartbeat.
+  /// Deletes all files of a check.
   void removeCheck(String id) {
     remove(checks, id);
+    remove(owners, id);
     removeHeartbeat(id);
   }
 
@@ -71,13 +82,7 @@ final class RegistrationFiles {
 
   /// Not synced, because it only keeps a check from flapping after an ordinary restart.
   void save(Heartbeat heartbeat) {
-    Path file = heartbeats.resolve(name(heartbeat.checkId()));
-    try {
-      DurableFiles.writeUnsynced(
-          file, out -> out.write(SavedJson.withChecksum(SavedJson.heartbeat(heartbeat))));
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing " + file, e);
-    }
+    writeUnsynced(heartbeats, heartbeat.checkId(), SavedJson.heartbeat(heartbeat));
   }
 
   List<LocalService> services() {
@@ -88,8 +93,32 @@ final class RegistrationFiles {
     return all(checks, file -> SavedJson.check(file, node));
   }
 
-  /// Whether the check has a file, even one that cannot be read.
-  boolean hasCheck(String id) {
+  /// Lists the checks that have a file, even one that cannot be read.
+  ///
+  /// @param serviceIds the services whose checks may have default ids
+  List<Owner> owners(Stream<String> serviceIds) {
+    return Stream.concat(
+            all(owners, file -> Optional.of(SavedJson.owner(file))).stream(),
+            serviceIds.flatMap(service -> defaultIds(service).map(id -> new Owner(id, service))))
+        .filter(owner -> hasCheck(owner.checkId()))
+        .toList();
+  }
+
+  /// The id of a service's only check, and the numbered ids for as long as they have files.
+  private Stream<String> defaultIds(String serviceId) {
+    String single = singleId(serviceId);
+    return Stream.concat(
+        Stream.of(single),
+        Stream.iterate(1, number -> number + 1)
+            .map(number -> single + ":" + number)
+            .takeWhile(this::hasCheck));
+  }
+
+  private static String singleId(String serviceId) {
+    return "service:" + serviceId;
+  }
+
+  private boolean hasCheck(String id) {
     return Files.exists(checks.resolve(name(id)));
   }
 
@@ -132,6 +161,15 @@ final class RegistrationFiles {
     Path file = directory.resolve(name(id));
     try {
       DurableFiles.writeSecret(file, out -> out.write(SavedJson.withChecksum(content)));
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing " + file, e);
+    }
+  }
+
+  private static void writeUnsynced(Path directory, String id, byte[] content) {
+    Path file = directory.resolve(name(id));
+    try {
+      DurableFiles.writeUnsynced(file, out -> out.write(SavedJson.withChecksum(content)));
     } catch (IOException e) {
       throw new UncheckedIOException("writing " + file, e);
     }

@@ -35,6 +35,11 @@ final class SavedJson {
   /// @param expires when it becomes invalid, in seconds since 1970
   record Heartbeat(String checkId, CheckStatus status, String output, long expires) {}
 
+  /// The service of a check, for when the check's own file cannot be read.
+  ///
+  /// @param serviceId empty for a check of the node
+  record Owner(String checkId, String serviceId) {}
+
   /// The content of the file of [CheckResumption].
   ///
   /// @param listedIndex the ModifyIndex of the node's passing `serfHealth`; 0 if it proves nothing
@@ -84,6 +89,9 @@ final class SavedJson {
           .field("Output")
           .field("Status", TEXT.as(CheckStatus::text, SavedJson::status))
           .field("Expires");
+
+  private static final JsonMapping<Owner> OWNER =
+      JsonMapping.of(Owner.class).field("CheckID").field("ServiceID");
 
   private static final JsonMapping<RestartState> RESTART_STATE =
       JsonMapping.of(RestartState.class)
@@ -182,6 +190,14 @@ final class SavedJson {
 
   static Heartbeat heartbeat(byte[] file) throws SyntaxException {
     return read(HEARTBEAT, file);
+  }
+
+  static byte[] owner(Owner owner) {
+    return OWNER.bytes(owner);
+  }
+
+  static Owner owner(byte[] file) throws SyntaxException {
+    return read(OWNER, file);
   }
 
   static byte[] restartState(RestartState state) {

@@ -147,11 +147,7 @@ class SavedStateTest {
     String web = "{\"Name\":\"web\",\"Check\":{\"TTL\":\"30s\"}}";
     agent().service(web);
     agent().service("{\"Name\":\"db\",\"Checks\":[{\"TTL\":\"30s\"},{\"TTL\":\"1m\"}]}");
-    try (var files = Files.list(directory.resolve("checks"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.writeString(file, "{\"Check\":");
-      }
-    }
+    corruptChecks();
 
     SimulatedAgent after = restarted(Definitions.NONE);
     assertThat(after.state.checks())
@@ -160,6 +156,40 @@ class SavedStateTest {
         .containsExactlyInAnyOrder("service:web", "service:db:1", "service:db:2");
     after.service(web);
     assertThat(after.registrations.heartbeat("service:web", CheckStatus.PASSING, "")).isTrue();
+  }
+
+  @Test
+  void anUnreadableCheckWithAnyIdIsCriticalUntilItIsDeregistered() throws IOException {
+    var definitions =
+        new Definitions(List.of(SimulatedAgent.serviceOf("{\"Name\":\"db\"}")), List.of());
+    SimulatedAgent before = restarted(definitions);
+    before.service("{\"Name\":\"web\",\"Check\":{\"CheckID\":\"alive\",\"TTL\":\"30s\"}}");
+    before.check("{\"ID\":\"lag\",\"Name\":\"lag\",\"ServiceID\":\"db\",\"TTL\":\"30s\"}");
+    before.check("{\"ID\":\"disk\",\"Name\":\"disk\",\"TTL\":\"30s\"}");
+    before.registrations.maintainService("web", true, "", "");
+    corruptChecks();
+
+    SimulatedAgent after = restarted(definitions);
+    assertThat(after.state.checks())
+        .allMatch(it -> it.check().status().equals("critical"))
+        .extracting(it -> it.serviceId() + "/" + it.id())
+        .containsExactlyInAnyOrder("web/alive", "db/lag", "/disk", "web/_service_maintenance:web");
+
+    after.registrations.deregisterService("web");
+    after.registrations.deregisterCheck("lag");
+    after.registrations.deregisterCheck("disk");
+    assertThat(restarted(definitions).state.checks()).isEmpty();
+    try (var files = Files.walk(directory.resolve("checks"))) {
+      assertThat(files.filter(Files::isRegularFile)).isEmpty();
+    }
+  }
+
+  private void corruptChecks() throws IOException {
+    try (var files = Files.list(directory.resolve("checks"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.writeString(file, "{\"Check\":");
+      }
+    }
   }
 
   @Test
