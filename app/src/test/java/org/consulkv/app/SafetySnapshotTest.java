@@ -100,7 +100,12 @@ class SafetySnapshotTest {
     assertThat(value()).isEqualTo("200 newer");
 
     assertThat(client.consul("kv", "delete", ROOT, "-recurse", "/"))
-        .contains("before the first time is in " + beforeDelete);
+        .containsSubsequence(
+            "before the first time",
+            "  consul snapshot restore " + beforeDelete,
+            "  consul kv export -snapshot=" + beforeDelete,
+            "only this time",
+            "  consul snapshot restore " + files().getLast());
     assertThat(client.consul("kv", "purge", ROOT, "a")).contains(beforeDelete, beforeRestore);
   }
 

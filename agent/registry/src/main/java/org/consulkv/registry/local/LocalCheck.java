@@ -1,7 +1,7 @@
 package org.consulkv.registry.local;
 
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
@@ -69,11 +69,22 @@ public record LocalCheck(
   static LocalCheck unreadable(String node, String id, @Nullable LocalService owner) {
     Check check =
         new Check(
-            node, id, id, Check.CRITICAL, "", "",
+            node,
+            id,
+            id,
+            Check.CRITICAL,
+            "",
+            "",
             owner == null ? "" : owner.id(),
             owner == null ? "" : owner.service().name(),
             owner == null ? List.of() : owner.service().tags(),
-            "", "", "", 0, Check.Definition.NONE, 0, 0);
+            "",
+            "",
+            "",
+            0,
+            Check.Definition.NONE,
+            0,
+            0);
     return new LocalCheck(check, null, owner == null ? "" : owner.token(), Origin.REMOTE)
         .unableToRun("its saved file is corrupt; register the check again, or deregister it");
   }

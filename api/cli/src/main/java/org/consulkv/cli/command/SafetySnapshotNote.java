@@ -28,35 +28,38 @@ public final class SafetySnapshotNote {
 
   /// For the delete of all keys.
   public void printAfterDelete(Terminal terminal) {
-    print(terminal, "");
-    if (isSaved()) {
-      terminal.error("To get only the keys back, and keep all other changes, run instead:");
-      terminal.error("  consul kv export -snapshot=" + file() + " | consul kv import -");
-    }
+    print(terminal, "", /* offersKeys= */ true);
   }
 
   public void printAfterRestore(Terminal terminal) {
-    print(terminal, " of the restored data");
+    print(terminal, " of the restored data", /* offersKeys= */ false);
   }
 
-  private void print(Terminal terminal, String tokenOrigin) {
+  private void print(Terminal terminal, String tokenOrigin, boolean offersKeys) {
     String server = Quoting.printable(field("server"));
     switch (field("status")) {
       case "empty" -> {}
       case "saved" -> {
+        // After a repeated mistake, only the first file has the data.
+        boolean isRepeat = !field("first").isEmpty();
+        String file = path(isRepeat ? "first" : "file");
         terminal.error("Server " + server + " has saved the previous state, for up to 72 hours.");
-        if (!field("first").isEmpty()) {
-          terminal.error(
-              "This was a repeat. The state before the first time is in "
-                  + Quoting.printable(field("first")));
-        }
         terminal.error(
-            "To go back, run on "
+            (isRepeat ? "This was a repeat. To go back to before the first time" : "To go back")
+                + ", run on "
                 + server
                 + ", as root or the agent's user (with ACLs, use a management token"
                 + tokenOrigin
                 + "):");
-        terminal.error("  consul snapshot restore " + file());
+        terminal.error("  consul snapshot restore " + file);
+        if (offersKeys) {
+          terminal.error("To get only the keys back, and keep all other changes, run instead:");
+          terminal.error("  consul kv export -snapshot=" + file + " | consul kv import -");
+        }
+        if (isRepeat) {
+          terminal.error("If the earlier times were intended, undo only this time instead:");
+          terminal.error("  consul snapshot restore " + path("file"));
+        }
       }
       case "failed" ->
           terminal.error(
@@ -71,8 +74,8 @@ public final class SafetySnapshotNote {
     }
   }
 
-  private String file() {
-    return ShellWords.quote(Quoting.printable(field("file")));
+  private String path(String name) {
+    return ShellWords.quote(Quoting.printable(field(name)));
   }
 
   private String field(String name) {

@@ -118,11 +118,20 @@ function openRestore() {
 function showWayBack(report) {
   const { status, server, file = "", first, error } = Object.fromEntries(report);
   if (status === "empty") return;
-  const command = `consul snapshot restore '${file.replaceAll("'", "'\\''")}'`;
-  const repeat = html`<p>This was a repeat. The state before the first time is in <code>${first}</code>.</p>`;
-  const saved = html`<p>Server ${server} has saved it, for up to 72 hours. To go back, run there:</p>
-    <pre>${command}</pre>
-    ${copyButton("command", command)} ${first ? repeat : nothing}`;
+  const saved = html`<p>Server ${server} has saved it, for up to 72 hours.</p>
+    ${first ? wayBack("This was a repeat. To go back to before the first time", first) : nothing}
+    ${wayBack(first ? "To undo only this time" : "To go back", file)}`;
   const missing = error ? `Server ${server} could not save it: ${error}` : "The leader reported no snapshot of it.";
   openDialog({ title: "The previous state", content: () => (status === "saved" ? saved : problem(missing)) });
+}
+
+/**
+ * @param {string} purpose
+ * @param {string} file
+ */
+function wayBack(purpose, file) {
+  const command = `consul snapshot restore '${file.replaceAll("'", "'\\''")}'`;
+  return html`<p>${purpose}, run on that server:</p>
+    <pre>${command}</pre>
+    ${copyButton("command", command)}`;
 }
