@@ -75,6 +75,24 @@ class OwnServicesWithAgentlessTest {
   }
 
   @Test
+  void maintListsBothKindsOfInstancesAndOwnOnesWithoutServers() throws IOException {
+    put("service/register", "{\"Name\":\"back\"," + PASSING_TTL);
+    put("service/maintenance/back?enable=true", "");
+    put("service/maintenance/own?enable=true", "");
+
+    assertThat(client.consul("maint", "-token=root")).contains("ID:     own", "ID:     back");
+    assertThat(client.consul("maint", "-token=root", "-agentless=false"))
+        .contains("ID:     own")
+        .doesNotContain("back");
+    assertThat(server.consul("maint", "-token=root")).as("without the setting").isEmpty();
+
+    server.stop();
+
+    assertThat(client.consul("maint", "-token=root"))
+        .contains("ID:     own", "Agentless instances are missing");
+  }
+
+  @Test
   void ownServicesAnswerWithoutServers() throws IOException {
     put("service/register", "{\"Name\":\"own\",\"ID\":\"elsewhere\"," + PASSING_TTL);
     assertThat(client.get("/v1/agent/health/service/name/own?agentless")).contains("elsewhere");

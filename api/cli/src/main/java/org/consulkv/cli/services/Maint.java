@@ -127,6 +127,19 @@ public final class Maint extends ClientCommand {
         placement == Placement.AGENTLESS
             ? NodeNames.VIRTUAL
             : client.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
+    List<JsonObject> found = checks(placement, ownNode, client);
+    try {
+      if (placement == Placement.DEFAULT && Placement.isAgentlessByDefault(client)) {
+        found.addAll(checks(Placement.AGENTLESS, ownNode, client));
+      }
+    } catch (ClientError e) {
+      // The agent's own instances must not depend on the servers.
+      terminal.error("Warning: Agentless instances are missing: " + e.text());
+    }
+    return print(found, terminal);
+  }
+
+  private static List<JsonObject> checks(Placement placement, String ownNode, Client client) {
     JsonObject checks =
         placement.read(client.get("/v1/agent/checks").param("filter", IN_MAINTENANCE));
     List<JsonObject> found = new ArrayList<>();
@@ -135,7 +148,7 @@ public final class Maint extends ClientCommand {
       String nodeName = NodeNames.isVirtual(check.text("Node")) ? NodeNames.VIRTUAL : ownNode;
       found.add(check.put("Node", nodeName).put("CheckID", id));
     }
-    return print(found, terminal);
+    return found;
   }
 
   private int showNode(Client client, Terminal terminal) {

@@ -101,13 +101,22 @@ public enum Placement {
     }
   }
 
-  /// Looks up an ID that no instance has, which needs no permission.
   void requireSupport(Client client) {
+    if (ofUnknownId(client) != AGENTLESS) {
+      throw unsupported("Nothing was changed");
+    }
+  }
+
+  /// Whether the agent has the setting.
+  static boolean isAgentlessByDefault(Client client) {
+    return DEFAULT.ofUnknownId(client) == AGENTLESS;
+  }
+
+  /// Looks up an ID that no instance has, which needs no permission.
+  private Placement ofUnknownId(Client client) {
     try (Response response = addTo(client.get("/v1/agent/service/" + NodeNames.VIRTUAL)).send()) {
       response.expect(200, 404);
-      if (of(response) != AGENTLESS) {
-        throw unsupported("Nothing was changed");
-      }
+      return of(response);
     }
   }
 

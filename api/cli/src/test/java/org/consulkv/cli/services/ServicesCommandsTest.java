@@ -99,6 +99,7 @@ class ServicesCommandsTest {
     agent
         .on("PUT /v1/agent/maintenance?enable=true&reason=disks", 200, "")
         .on("GET /v1/agent/self", 200, "{\"Config\":{\"NodeName\":\"n\"}}")
+        .on("GET /v1/agent/service/_agentless", 404, "")
         .on(
             "GET /v1/agent/checks?filter=CheckID+contains+%22_maintenance%22",
             200, "{\"_node_maintenance\":{\"Notes\":\"disks\"}}");
