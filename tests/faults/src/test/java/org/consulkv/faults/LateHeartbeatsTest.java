@@ -223,11 +223,14 @@ class LateHeartbeatsTest {
       Supplier<List<String>> checked =
           () ->
               KvJson.tree(server.client().get("/v1/agent/checks?agentless").reply().body())
-                  .findValuesAsText("ServiceID");
+                  .findValuesAsText("CheckID")
+                  .stream()
+                  .sorted()
+                  .toList();
       Await.until(
           TimeLimits.HANG,
-          () -> checked.get().equals(List.of("restarted")),
-          () -> "only the restarted instance has a check: " + checked.get());
+          () -> checked.get().equals(List.of("_implicit:unchecked", "service:restarted")),
+          () -> "only the restarted instance has a check of its own: " + checked.get());
       assertThat(server.client().get("/v1/catalog/services").reply().body())
           .contains("unchecked", "restarted")
           .doesNotContain("exited", "reset");
