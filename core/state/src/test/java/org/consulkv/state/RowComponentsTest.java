@@ -38,7 +38,7 @@ class RowComponentsTest {
     assertThat(RecordVariants.variants(type).entrySet())
         .filteredOn(variant -> variant.getValue().hash().equals(hash))
         .map(variant -> variant.getKey())
-        .isSubsetOf("secret", "createIndex", "modifyIndex");
+        .isSubsetOf("secret", "createIndex", "modifyIndex", "accessIndex");
   }
 
   @Test
