@@ -9,6 +9,7 @@ import org.consulkv.server.discovery.agentless.ImplicitChecks;
 import org.consulkv.server.discovery.checks.CheckSource;
 import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.server.discovery.checks.TtlMonitor;
+import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.keyvalue.keycheck.KeyChecks;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Snapshot;
@@ -52,8 +53,8 @@ final class CheckComponents {
         new ImplicitChecks(
             dependencies.config().datacenter(), engine.writes, state, probes, aclResolver, timers);
 
-    engine
-        .capabilities
+    Capabilities capabilities = engine.capabilities;
+    capabilities
         .provide(ImplicitChecks.class, implicit)
         .provide(TtlMonitor.class, ttls)
         .provide(ServerProbes.class, probes);
