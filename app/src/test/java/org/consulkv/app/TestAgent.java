@@ -33,6 +33,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
 import org.consulkv.interop.takeover.Takeover;
+import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
@@ -80,6 +81,10 @@ final class TestAgent implements AutoCloseable {
   /// @param dev whether it runs as with `-dev`
   /// @param settings configuration in HCL; `HTTPS` is replaced by a free port
   TestAgent(boolean dev, String settings) throws IOException {
+    this(dev, settings, ExpiryGuard.NONE);
+  }
+
+  TestAgent(boolean dev, String settings, ExpiryGuard expiry) throws IOException {
     this.dev = dev;
     fragments.add(
         """
@@ -106,7 +111,7 @@ final class TestAgent implements AutoCloseable {
                 new SystemClock(),
                 timers,
                 randomSource,
-                ProcessResources.system(),
+                ProcessResources.system().withExpiry(expiry),
                 _ -> true,
                 CompletableFuture.completedStage(null)),
             Extensions.ofAgent());

@@ -2,9 +2,11 @@ package org.consulkv.http.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -41,5 +43,36 @@ class CongestionTest {
     time.advance(Duration.ofMillis(1));
     assertThat(congestion.isPresent()).isFalse();
     assertThat(missed).containsExactly(Congestion.LATE, Duration.ZERO);
+  }
+
+  @Test
+  void aListenerReportsAnEventLoopThatFallsBehind() throws IOException {
+    try (HttpListener listener =
+        HttpListener.start(
+            EchoApplication.config(EchoApplication.loopback(), 0), new EchoApplication(), null)) {
+      var isBusy = new CompletableFuture<Boolean>();
+      var mayContinue = new CompletableFuture<Boolean>();
+      listener
+          .loop()
+          .execute(() -> {
+            isBusy.complete(true);
+            mayContinue.join();
+          });
+      try {
+        isBusy.join();
+        listener.observeOverload(true, congestion);
+        assertThat(listener.isCongested()).isFalse();
+
+        time.advance(Congestion.LATE);
+        listener.observeOverload(true, congestion);
+        assertThat(listener.isCongested()).isTrue();
+        assertThat(missed).contains(Congestion.LATE);
+
+        listener.observeOverload(false, congestion);
+        assertThat(listener.isCongested()).isFalse();
+      } finally {
+        mayContinue.complete(true);
+      }
+    }
   }
 }
