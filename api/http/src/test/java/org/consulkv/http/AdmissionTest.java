@@ -159,6 +159,29 @@ class AdmissionTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          /v1/txn | [{"KV":{"Verb":"set","Key":"a","Value":"LONG"}}]
+          /v1/catalog/register | {"Node":"m","Address":"192.0.2.2","Check":{"Name":"c","Status":"passing","Output":"LONG"}}
+          """)
+  void aReleaseDoesNotWaitForALongWriteOfSomethingElse(String target, String body)
+      throws IOException {
+    takeAll();
+    try (RawClient writer = api.client()) {
+      writer.put(target, body.replace("LONG", "AAAA".repeat(5000)));
+      Await.until(() -> queues.writes().status().waiting() == 1);
+
+      assertThat(send("PUT", "/v1/kv/lock?release=" + session, "").text()).startsWith("true");
+
+      releaseAll();
+      assertThat(writer.answer().status()).isEqualTo(200);
+    }
+  }
+
   @Test
   void aBlockingQueryWaitsWithoutAPermit() throws IOException {
     try (RawClient watcher = api.client()) {

@@ -23,6 +23,8 @@ class OvertakingTest {
   private static final Duration APART = ofMillis(200);
   private static final Duration PATIENT = ofSeconds(60);
 
+  private static final String REGISTRANT = "X-Consul-Registrant";
+
   private static final ClusterSettings CLUSTER =
       new ClusterSettings(1, 2, true, 2, LogSettings.DEFAULT, List.of());
 
@@ -80,6 +82,76 @@ class OvertakingTest {
             assertThat(thing.isTaken(operator)).as("%s again", kind).isTrue();
           }
         });
+  }
+
+  @Test
+  void aWriteDoesNotPassARemovalThatWaitsInTheLeader() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          List<Node> agents = operator.cluster().clients();
+          for (Possession.Kind kind : Possession.Kind.values()) {
+            Possession thing = Possession.of(kind, operator);
+            operator.cluster().logs().setCommandCost(ofSeconds(1));
+            try (HttpCall _ = operator.open(agents.getFirst(), thing.take())) {
+              operator.sleep(APART);
+              try (HttpCall giveUp = operator.open(agents.getLast(), thing.giveUp())) {
+                operator.sleep(APART);
+                Reply again = operator.send(agents.getFirst(), thing.take(), PATIENT);
+                assertThat(again.status()).as("%s: %s", kind, again).isEqualTo(200);
+                assertThat(giveUp.await(PATIENT).status()).as("%s", kind).isEqualTo(200);
+              }
+            }
+            operator.cluster().logs().setCommandCost(Duration.ZERO);
+            assertThat(thing.isTaken(operator)).as("%s", kind).isTrue();
+          }
+        });
+  }
+
+  @Test
+  void aProcessThatLeavesDoesNotFailTheRegistrationOfItsSuccessor() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          Possession instance = Possession.of(Possession.Kind.AGENTLESS, operator);
+          operator.require(instance.take().withHeader(REGISTRANT, "1; takeover"));
+
+          Reply successor =
+              overtake(
+                  operator,
+                  instance.take().withHeader(REGISTRANT, "2; takeover"),
+                  instance.giveUp().withHeader(REGISTRANT, "1"));
+
+          assertThat(successor.status()).as("%s", successor).isEqualTo(200);
+          assertThat(instance.isTaken(operator)).isTrue();
+        });
+  }
+
+  @Test
+  void theReleaseOfAContenderDoesNotFailAPlainPut() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          Request release = Possession.of(Possession.Kind.LOCK, operator).giveUp();
+          Request put = Request.put(release.target().replaceFirst("[?].*", ""), "value");
+
+          assertThat(overtake(operator, put, release).status()).isEqualTo(200);
+        });
+  }
+
+  /// Returns the response to the first request, which waits in the queue of the leader.
+  private static Reply overtake(Caller operator, Request first, Request second) {
+    List<Node> agents = operator.cluster().clients();
+    operator.cluster().logs().setCommandCost(ofMillis(20));
+    fillQueue(operator, operator.cluster().leader().orElseThrow());
+    try (HttpCall call = operator.open(agents.getFirst(), first)) {
+      operator.sleep(APART);
+      operator.send(agents.getLast(), second, PATIENT);
+      return call.await(PATIENT);
+    }
   }
 
   private static void fillQueue(Caller operator, Node agent) {

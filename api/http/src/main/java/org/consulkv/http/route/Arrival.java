@@ -3,6 +3,7 @@ package org.consulkv.http.route;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +35,21 @@ final class Arrival {
     WriteSubjects subjects = request.route().subjects();
     if (subjects != null && request.isWrite() && request.origin().isEmpty()) {
       boolean mayGiveUp = subjects.mayGiveUp().test(request);
+      WriteOrder order = request.api().writeOrder;
       turn =
-          request.api().writeOrder.enter(request.effectiveToken(), mayGiveUp, subjects.of(request));
+          order.enter(
+              request.effectiveToken(),
+              mayGiveUp,
+              subjects.of(request),
+              () -> RequestBudget.knownCallerId(request),
+              request.bodyBytes());
     }
-    if (turn == null || !turn.waits()) {
+    if (turn == null || turn.start().state() == Future.State.SUCCESS) {
       step.run();
       return;
     }
     request.follow(
-        turn.await(RequestBudget.knownCallerId(request), request.bodyBytes()),
+        turn.start(),
         _ -> {
           turnWaitNanos = nanosHere();
           step.run();

@@ -40,6 +40,8 @@ public final class WriteOrder {
 
   private static final int MAX_SLOTS = 8192;
 
+  private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
+
   private final Account waiting = Account.ofSlots(MAX_SLOTS);
 
   /// By the secret of the token. Addresses would differ between the instances of a proxy.
@@ -69,7 +71,7 @@ public final class WriteOrder {
     private final Supplier<List<WriteSubject>> source;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private List<WriteSubject> subjects = List.of();
-    private List<Turn> earlier = List.of();
+    private CompletableFuture<Void> start = NOW;
     private boolean isOpen = true;
 
     private Turn(
@@ -80,20 +82,9 @@ public final class WriteOrder {
       this.source = source;
     }
 
-    /// Whether the write must [#await] earlier ones.
-    boolean waits() {
-      return !earlier.isEmpty();
-    }
-
     /// Completes when the write may start, or fails if its caller has too many that wait.
-    CompletableFuture<Void> await(CallerId caller, long bodyBytes) {
-      var ends = earlier.stream().map(it -> it.ended).toArray(CompletableFuture[]::new);
-      earlier = List.of();
-      long slots = 1 + bodyBytes / BYTES_PER_SLOT;
-      if (!waiting.tryReserve(caller, slots)) {
-        return CompletableFuture.failedFuture(OverloadException.REFUSAL.of(true));
-      }
-      return CompletableFuture.allOf(ends).thenRun(() -> waiting.release(caller, slots));
+    CompletableFuture<Void> start() {
+      return start;
     }
 
     void end() {
@@ -123,48 +114,80 @@ public final class WriteOrder {
       }
     }
 
-    /// Enters its lanes, and returns the writes before it.
-    private List<Turn> examine() {
+    /// A write that is refused enters no lane, because it ends before those that it would replace.
+    private void queue(Supplier<CallerId> sender, long bodyBytes) {
       subjects = source.get();
+      var ends = earlier().stream().map(it -> it.ended).toArray(CompletableFuture[]::new);
+      if (ends.length > 0) {
+        CallerId caller = sender.get();
+        long slots = 1 + bodyBytes / BYTES_PER_SLOT;
+        if (!waiting.tryReserve(caller, slots)) {
+          start = CompletableFuture.failedFuture(OverloadException.REFUSAL.of(true));
+          return;
+        }
+        start = CompletableFuture.allOf(ends).thenRun(() -> waiting.release(caller, slots));
+      }
+      enterLanes();
+    }
+
+    private Set<Turn> earlier() {
       Set<Turn> before = new LinkedHashSet<>();
       for (WriteSubject subject : subjects) {
-        String path = subject.path();
-        boolean givesUp = mayGiveUp && subject.isGivenUp();
-        SortedMap<String, Lane> included = writer.lanes.subMap(path, path + Character.MAX_VALUE);
-        List<@Nullable Lane> related = new ArrayList<>(included.values());
+        List<@Nullable Lane> related = new ArrayList<>(included(subject).values());
         subject.lineage().forEach(it -> related.add(writer.lanes.get(it)));
         for (Lane lane : related) {
           if (lane != null && lane.givingUp != null) {
             before.add(lane.givingUp);
           }
-          if (lane != null && givesUp) {
+          if (lane != null && givesUp(subject)) {
             before.addAll(lane.others);
           }
         }
-        if (givesUp) {
-          included.clear();
-          writer.lanes.computeIfAbsent(path, _ -> new Lane()).givingUp = this;
+      }
+      return before;
+    }
+
+    private void enterLanes() {
+      for (WriteSubject subject : subjects) {
+        if (givesUp(subject)) {
+          included(subject).clear();
+          writer.lanes.computeIfAbsent(subject.path(), _ -> new Lane()).givingUp = this;
         } else {
-          writer.lanes.computeIfAbsent(path, _ -> new Lane()).others.add(this);
+          writer.lanes.computeIfAbsent(subject.path(), _ -> new Lane()).others.add(this);
         }
       }
-      before.remove(this);
-      return List.copyOf(before);
+    }
+
+    private boolean givesUp(WriteSubject subject) {
+      return mayGiveUp && subject.isGivenUp();
+    }
+
+    private SortedMap<String, Lane> included(WriteSubject subject) {
+      return writer.lanes.subMap(subject.path(), subject.path() + Character.MAX_VALUE);
     }
   }
 
   /// @param mayGiveUp false only if no subject is given up
   /// @param subjects called at most once, on any thread; must not throw
-  synchronized Turn enter(String token, boolean mayGiveUp, Supplier<List<WriteSubject>> subjects) {
+  /// @param caller called at once if the write must wait
+  synchronized Turn enter(
+      String token,
+      boolean mayGiveUp,
+      Supplier<List<WriteSubject>> subjects,
+      Supplier<CallerId> caller,
+      long bodyBytes) {
     Writer writer = writers.computeIfAbsent(token, _ -> new Writer());
     var turn = new Turn(token, writer, mayGiveUp, subjects);
     writer.mayGiveUp += mayGiveUp ? 1 : 0;
     if (++writer.open == 1 || writer.mayGiveUp == 0) {
       writer.unexamined.add(turn);
     } else {
-      writer.unexamined.forEach(Turn::examine);
+      for (Turn started : writer.unexamined) {
+        started.subjects = started.source.get();
+        started.enterLanes();
+      }
       writer.unexamined.clear();
-      turn.earlier = turn.examine();
+      turn.queue(caller, bodyBytes);
     }
     return turn;
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.operation.WriteSubject;
+import org.consulkv.state.kv.Key;
 import org.junit.jupiter.api.Test;
 
 class WriteOrderTest {
@@ -16,30 +17,31 @@ class WriteOrderTest {
   private final WriteOrder order = new WriteOrder();
 
   private WriteOrder.Turn enter(String token, WriteSubject subject) {
-    return order.enter(token, subject.isGivenUp(), () -> List.of(subject));
+    return enter(token, List.of(subject), 0);
   }
 
-  private static CompletableFuture<Void> start(WriteOrder.Turn turn) {
-    return turn.await(CallerId.ofToken("a"), 0);
+  private WriteOrder.Turn enter(String token, List<WriteSubject> subjects, long bodyBytes) {
+    boolean givesUp = subjects.stream().anyMatch(WriteSubject::isGivenUp);
+    return order.enter(token, givesUp, () -> subjects, () -> CallerId.ofToken(token), bodyBytes);
   }
 
   @Test
   void otherTokensOtherSubjectsAndOrdinaryWritesDoNotWait() {
     enter("a", WEB);
 
-    assertThat(enter("a", WEB).waits()).isFalse();
-    assertThat(enter("b", WEB.givenUp()).waits()).isFalse();
-    assertThat(enter("a", instance("n", "web2").givenUp()).waits()).isFalse();
-    assertThat(enter("a", instance("n", "we").givenUp()).waits()).isFalse();
+    assertThat(enter("a", WEB).start()).isCompleted();
+    assertThat(enter("b", WEB.givenUp()).start()).isCompleted();
+    assertThat(enter("a", instance("n", "web2").givenUp()).start()).isCompleted();
+    assertThat(enter("a", instance("n", "we").givenUp()).start()).isCompleted();
   }
 
   @Test
   void theRemovalOfANodeStaysBetweenTheWritesOfItsInstances() {
     WriteOrder.Turn before = enter("a", WEB);
     WriteOrder.Turn removal = enter("a", node("N").givenUp());
-    CompletableFuture<Void> removes = start(removal);
+    CompletableFuture<Void> removes = removal.start();
     WriteOrder.Turn after = enter("a", WEB);
-    CompletableFuture<Void> registers = start(after);
+    CompletableFuture<Void> registers = after.start();
     assertThat(removes).isNotDone();
 
     before.end();
@@ -49,15 +51,36 @@ class WriteOrderTest {
     removal.end();
     assertThat(registers).isCompleted();
     after.end();
-    assertThat(enter("a", WEB.givenUp()).waits()).isFalse();
+    assertThat(enter("a", WEB.givenUp()).start()).isCompleted();
   }
 
   @Test
   void boundsTheWritesThatWait() {
     enter("a", WEB);
-    assertThat(start(enter("a", WEB.givenUp()))).isNotDone();
+    assertThat(enter("a", WEB.givenUp()).start()).isNotDone();
 
-    assertThat(enter("a", WEB.givenUp()).await(CallerId.ofToken("a"), 1L << 30))
-        .isCompletedExceptionally();
+    assertThat(enter("a", List.of(WEB.givenUp()), 1L << 30).start()).isCompletedExceptionally();
+  }
+
+  @Test
+  void aRefusedWriteLeavesTheOrderAsItIs() {
+    enter("a", WEB);
+    assertThat(enter("a", WEB.givenUp()).start()).isNotDone();
+    WriteOrder.Turn refused = enter("a", List.of(WEB.givenUp()), 1L << 30);
+    assertThat(refused.start()).isCompletedExceptionally();
+    refused.end();
+
+    assertThat(enter("a", WEB).start()).isNotDone();
+  }
+
+  @Test
+  void aReleaseWaitsForPutsOfItsKeyButNotForOtherContenders() {
+    Key key = Key.of("lock");
+    enter("a", WriteSubject.release(key, "first"), 0);
+    enter("a", WriteSubject.acquisition(key, "second"));
+    assertThat(enter("a", WriteSubject.release(key, "third"), 0).start()).isCompleted();
+
+    enter("b", WriteSubject.key(key));
+    assertThat(enter("b", WriteSubject.release(key, "first"), 0).start()).isNotDone();
   }
 }

@@ -1,6 +1,8 @@
 package org.consulkv.http.keyvalue.txn;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.consulkv.http.keyvalue.kv.BindingReader;
@@ -31,7 +33,6 @@ import org.consulkv.server.keyvalue.txn.TxnResult;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.telemetry.metrics.Metrics.Sample;
-import org.jspecify.annotations.Nullable;
 
 /// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of
 /// reads.
@@ -95,9 +96,25 @@ public final class TxnRoutes {
     return RequestBudget.mentions(request, FIRST_PART_BYTES, PRIORITY_WORDS);
   }
 
-  private List<WriteSubject> subjects(ApiRequest request, byte @Nullable [] body)
-      throws JsonDecodeException {
-    return body == null ? List.of(WriteSubject.ANY) : WriteSubject.of(parse(request, body));
+  private WriteSubjects.Reader subjects(ApiRequest request) {
+    byte[] body = request.exchange().body();
+    return () ->
+        body.length > WriteSubjects.MAX_EXAMINED_BYTES
+            ? possibleSubjects(body)
+            : WriteSubject.of(parse(request, body));
+  }
+
+  /// Does not parse. A bulk write of keys has none, so that it delays no release.
+  private static List<WriteSubject> possibleSubjects(byte[] body) {
+    String text = new String(body, StandardCharsets.ISO_8859_1);
+    List<WriteSubject> all = new ArrayList<>();
+    if (text.contains("\"Node\"") || text.contains("\"node\"")) {
+      all.add(WriteSubject.ANY_NODE);
+    }
+    if (text.contains("\"lock\"") || text.contains("\"unlock\"")) {
+      all.add(WriteSubject.ANY_SESSION);
+    }
+    return all;
   }
 
   private TxnCommand parse(ApiRequest request, byte[] body) throws JsonDecodeException {

@@ -174,7 +174,8 @@ public final class AgentlessOperations {
 
     @Override
     public List<WriteSubject> subjects() {
-      return List.of(WriteSubject.removal(AgentlessNode.NAME, serviceId, checkId));
+      WriteSubject removed = WriteSubject.removal(AgentlessNode.NAME, serviceId, checkId);
+      return List.of(serviceId.isEmpty() ? removed : removed.heldBy(registrant));
     }
 
     @Override

@@ -164,7 +164,8 @@ public record AgentlessRegistration(
   @Override
   public List<WriteSubject> subjects() {
     return Stream.concat(
-            Stream.of(WriteSubject.instance(AgentlessNode.NAME, serviceId())),
+            Stream.of(
+                WriteSubject.instance(AgentlessNode.NAME, serviceId()).heldBy(registrant.id())),
             checks.stream().map(check -> WriteSubject.check(AgentlessNode.NAME, check.id())))
         .toList();
   }

@@ -19,8 +19,8 @@ import org.consulkv.server.engine.log.ReplayedException;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.Operation;
+import org.consulkv.server.engine.operation.OvertakenWrites;
 import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.state.Outcome;
@@ -60,6 +60,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
       CompletableFuture<?> earlier = takePlace(context, subjects);
       if (!earlier.isDone() && !hasAwaitedEarlier) {
         hasAwaitedEarlier = true;
+        overtaken().waiting(context.caller().accessor(), subjects, sentNanos(), result);
         pass(history, context.caller().id()).repeatAfter(earlier);
         return;
       }
@@ -74,7 +75,9 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
                     it -> envelope.trace().call(() -> action.run(it)), context.mayBlock())
             : envelope.trace().call(() -> runNow(context, history));
     countPriorityWrite(context, outcome);
-    gateway.engine().overtaken().running(context.caller().accessor(), subjects, outcome);
+    if (!subjects.isEmpty()) {
+      overtaken().running(context.caller().accessor(), subjects, sentNanos(), outcome);
+    }
     // Only these wait for nothing but the log. Others may wait for an identity provider, an upload
     // or another datacenter, and would keep their permit from requests that could run.
     boolean keepsPermit = action instanceof RetryableAction<?> && !action.isQuery();
@@ -100,12 +103,20 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
 
   /// Refuses a write that was overtaken, and otherwise returns the end of those before it.
   private CompletableFuture<?> takePlace(Context context, List<WriteSubject> subjects) {
-    Engine engine = gateway.engine();
     String accessor = context.caller().accessor();
-    long nowNanos = engine.clock().nanos();
-    long sentNanos = envelope.ticket().sentNanos().orElse(nowNanos) - action.age().toNanos();
-    engine.overtaken().admit(accessor, subjects, sentNanos, nowNanos);
-    return engine.overtaken().earlierThan(accessor, subjects);
+    long sentNanos = sentNanos();
+    long nowNanos = gateway.engine().clock().nanos();
+    overtaken().admit(accessor, subjects, sentNanos, nowNanos);
+    return overtaken().earlierThan(accessor, subjects, sentNanos, nowNanos);
+  }
+
+  /// The same in each pass.
+  private long sentNanos() {
+    return envelope.ticket().sentAt(gateway.engine().clock().nanos()) - action.age().toNanos();
+  }
+
+  private OvertakenWrites overtaken() {
+    return gateway.engine().overtaken();
   }
 
   /// Whether the action adds a command to the log without ever having had a permit.

@@ -115,7 +115,7 @@ public final class Gateway {
   public void admit(Envelope envelope, Admission admission) {
     CallerId address = envelope.credentials().address();
     if (engine != null && admission.placement() == Placement.LEADER) {
-      envelope.ticket().sentAt(engine.clock().nanos() - admission.age().toNanos());
+      var _ = envelope.ticket().sentAt(engine.clock().nanos() - admission.age().toNanos());
     }
     CompletableFuture<Void> audited = envelope.audit().start();
     if (audited.state() != Future.State.SUCCESS) {

@@ -39,15 +39,13 @@ final class Ticket {
   private byte frontEndCalls;
   private OptionalLong sentNanos = OptionalLong.empty();
 
-  /// Notes when the request has arrived at its first agent. Only the first call counts.
-  synchronized void sentAt(long nanos) {
+  /// Notes when the request has arrived at its first agent. Only the first call counts, and each
+  /// returns its time.
+  synchronized long sentAt(long nanos) {
     if (sentNanos.isEmpty()) {
       sentNanos = OptionalLong.of(nanos);
     }
-  }
-
-  synchronized OptionalLong sentNanos() {
-    return sentNanos;
+    return sentNanos.getAsLong();
   }
 
   boolean isAdmitted() {

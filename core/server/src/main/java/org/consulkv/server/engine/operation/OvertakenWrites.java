@@ -3,8 +3,10 @@ package org.consulkv.server.engine.operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -27,10 +29,13 @@ public final class OvertakenWrites {
 
   private static final int ENTRY_BYTES = 160;
 
-  private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(true);
+  private record Open(long sentNanos, CompletableFuture<?> end) {}
 
-  /// The latest write in progress, by accessor and path.
-  private final Map<String, CompletableFuture<?>> running = new ConcurrentHashMap<>();
+  /// The latest write in progress that takes a subject, by accessor and path.
+  private final NavigableMap<String, Open> running = new ConcurrentSkipListMap<>();
+
+  /// The latest write that waits to give a subject up, by accessor and path.
+  private final NavigableMap<String, Open> waiting = new ConcurrentSkipListMap<>();
 
   /// By accessor and path.
   private final BoundedCache<String, Long> givenUpNanos = new BoundedCache<>(() -> LIMIT_BYTES);
@@ -55,30 +60,57 @@ public final class OvertakenWrites {
     }
   }
 
-  /// Notes a write until it has ended. Plain keys are left out, because most writes are those.
-  public void running(String accessor, List<WriteSubject> subjects, CompletableFuture<?> write) {
+  /// Notes a write that has started, until it has ended.
+  public void running(
+      String accessor, List<WriteSubject> subjects, long sentNanos, CompletableFuture<?> end) {
+    note(running, accessor, subjects, false, new Open(sentNanos, end));
+  }
+
+  /// Notes a write that waits for [earlier ones][#earlierThan], until it has ended.
+  public void waiting(
+      String accessor, List<WriteSubject> subjects, long sentNanos, CompletableFuture<?> end) {
+    note(waiting, accessor, subjects, true, new Open(sentNanos, end));
+  }
+
+  private static void note(
+      Map<String, Open> writes,
+      String accessor,
+      List<WriteSubject> subjects,
+      boolean givenUp,
+      Open write) {
     for (WriteSubject subject : subjects) {
-      if (!subject.isGivenUp() && !subject.isKey()) {
+      if (subject.isGivenUp() == givenUp) {
         String key = accessor + subject.path();
-        running.put(key, write);
-        AsyncErrors.whenDone(write, (_, _) -> running.remove(key, write));
+        writes.put(key, write);
+        AsyncErrors.whenDone(write.end(), (_, _) -> writes.remove(key, write));
       }
     }
   }
 
-  /// Completes when the running writes have ended whose subjects this one gives up; never fails. It
-  /// would not find their results in the state, or pass them in the queue of the log.
-  public CompletableFuture<?> earlierThan(String accessor, List<WriteSubject> subjects) {
-    CompletableFuture<?> all = NONE;
-    for (WriteSubject subject : subjects) {
-      for (String path : subject.isGivenUp() ? subject.lineage() : List.<String>of()) {
-        CompletableFuture<?> write = running.get(accessor + path);
-        if (write != null) {
-          all = CompletableFuture.allOf(all, write.handle((_, _) -> true));
-        }
-      }
-    }
-    return all;
+  /// Completes when the writes have ended that this one must follow; never fails.
+  ///
+  /// One that gives a subject up follows those that are running. It would not find their results in
+  /// the state, or pass them in the queue of the log. Any other follows one that waits in this way,
+  /// which would otherwise undo it. Each waits only for writes that came before it, so no wait is
+  /// endless.
+  public CompletableFuture<?> earlierThan(
+      String accessor, List<WriteSubject> subjects, long sentNanos, long nowNanos) {
+    boolean isLate = nowNanos - sentNanos >= MIN_AGE_NANOS;
+    return CompletableFuture.allOf(
+        subjects.stream()
+            .flatMap(it -> related(it.isGivenUp() ? running : waiting, accessor, it))
+            .filter(write -> !isLate || write.sentNanos() - sentNanos <= 0)
+            .map(write -> write.end().handle((_, _) -> true))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /// The writes of a subject, of those that include it, and of those that it includes.
+  private static Stream<Open> related(
+      NavigableMap<String, Open> writes, String accessor, WriteSubject subject) {
+    String key = accessor + subject.path();
+    return Stream.concat(
+        subject.lineage().stream().flatMap(path -> Stream.ofNullable(writes.get(accessor + path))),
+        writes.subMap(key, false, key + Character.MAX_VALUE, false).values().stream());
   }
 
   private boolean isOvertaken(String accessor, WriteSubject subject, long sentNanos) {

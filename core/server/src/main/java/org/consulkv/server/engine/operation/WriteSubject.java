@@ -18,13 +18,16 @@ import org.consulkv.state.txn.TxnOp;
 /// @param path each part ends with a slash, so that a subject includes those that start with it
 /// @param isGivenUp whether the write removes it, releases it, or takes it out of discovery
 public record WriteSubject(String path, boolean isGivenUp) {
-  /// For a write that is too long to be examined.
-  public static final WriteSubject ANY = new WriteSubject("", false);
+  /// For a write to the catalog that is too long to be examined.
+  public static final WriteSubject ANY_NODE = new WriteSubject("node/", false);
+
+  /// For a write of a lock that is too long to be examined.
+  public static final WriteSubject ANY_SESSION = new WriteSubject("session/", false);
 
   private static final int MAX_PART_CHARS = 128;
 
   public static WriteSubject node(String name) {
-    return new WriteSubject("node/", false).child(FoldedName.fold(name));
+    return ANY_NODE.child(FoldedName.fold(name));
   }
 
   public static WriteSubject instance(String node, String id) {
@@ -41,7 +44,7 @@ public record WriteSubject(String path, boolean isGivenUp) {
   }
 
   public static WriteSubject session(String id) {
-    return new WriteSubject("session/", false).child(FoldedName.fold(id));
+    return ANY_SESSION.child(FoldedName.fold(id));
   }
 
   public static WriteSubject key(Key key) {
@@ -53,8 +56,10 @@ public record WriteSubject(String path, boolean isGivenUp) {
     return session(session).child(key.toString());
   }
 
+  /// It also sets the value, so it follows plain writes of the key, but not the releases of others.
   public static List<WriteSubject> release(Key key, String session) {
-    return List.of(key(key).givenUp(), acquisition(key, session).givenUp());
+    return List.of(
+        key(key).child(FoldedName.fold(session)).givenUp(), acquisition(key, session).givenUp());
   }
 
   public static List<WriteSubject> of(CatalogCommand command) {
@@ -123,8 +128,16 @@ public record WriteSubject(String path, boolean isGivenUp) {
     return verb == CatalogVerb.DELETE || verb == CatalogVerb.DELETE_CAS;
   }
 
-  boolean isKey() {
-    return path.startsWith("key/");
+  /// Those that the leader orders too. A value takes nothing, and most writes set only one.
+  public static List<WriteSubject> withoutValues(List<WriteSubject> all) {
+    return all.stream().filter(it -> !it.path.startsWith("key/")).toList();
+  }
+
+  /// The part of an instance that belongs to one process, which cannot give up that of another.
+  ///
+  /// @param registrant 0 for the whole instance
+  public WriteSubject heldBy(long registrant) {
+    return registrant == 0 ? this : child(Long.toString(registrant));
   }
 
   public WriteSubject givenUp() {
@@ -133,7 +146,7 @@ public record WriteSubject(String path, boolean isGivenUp) {
 
   /// Its own path, and those of the subjects that include it.
   public List<String> lineage() {
-    List<String> paths = new ArrayList<>(List.of(""));
+    List<String> paths = new ArrayList<>();
     for (int end = path.indexOf('/') + 1; end > 0; end = path.indexOf('/', end) + 1) {
       paths.add(path.substring(0, end));
     }

@@ -129,8 +129,9 @@ public final class KvWrites {
     public List<WriteSubject> subjects() {
       return switch (write) {
         case KvCommand.Lock lock -> List.of(WriteSubject.acquisition(key(), lock.session()));
-        case KvCommand.Unlock unlock -> WriteSubject.release(key(), unlock.session());
-        default -> List.of(WriteSubject.key(key()));
+        case KvCommand.Unlock unlock ->
+            List.of(WriteSubject.acquisition(key(), unlock.session()).givenUp());
+        default -> List.of();
       };
     }
 
