@@ -168,13 +168,13 @@ public final class ApiRequest implements Admission {
 
   /// Passes the request to the gateway, which forwards it or calls its endpoint.
   public void serve() {
+    if (isWrite() && (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE))) {
+      arrival.measureDelay(); // a reset closes the socket as soon as this request has been read
+    }
     arrival.inTurn(this::serveNow);
   }
 
   private void serveNow() {
-    if (isWrite() && (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE))) {
-      arrival.measureDelay(); // a reset closes the socket as soon as this request has been read
-    }
     if (route.beginsRetryableWrite(this)) {
       follow(api.forwarder().beginWrite(), attempt -> admit(enclose(true, charge(), attempt)));
     } else if (route.has(Route.Trait.PRESENCE) && origin == null) {
