@@ -275,6 +275,26 @@ export function keyTests() {
     assert.equal(await agent.value("imported/0"), "x");
   });
 
+  browserTest("imports no TTL into a locked key, also if the lock is new", async (page, test) => {
+    const { ID } = await agent.put("session/create", {});
+    test.after(() => agent.put(`session/destroy/${ID}`));
+    test.after(() => page.unrouteAll());
+    await agent.put("kv/raced/leader", "nobody");
+    await visit(page, "kv/raced/");
+    await press(page, "Import");
+    const buffer = Buffer.from(JSON.stringify([{ key: "raced/leader", value: "eA==", ttl: "1h" }]));
+    await field(page, "Exported file").setInputFiles({ name: "a", mimeType: "text/plain", buffer });
+    await page.getByRole("dialog").getByLabel("Replace").check();
+    const acquire = (route) => agent.put(`kv/raced/leader?acquire=${ID}`, "me").then(() => route.continue());
+    await page.route("**/v1/txn*", acquire, { times: 1 });
+    await submit(page, "Import");
+    await see(page, "raced/leader was changed meanwhile");
+    await submit(page, "Import");
+    await see(page, "raced/leader is locked");
+    assert.equal(await agent.value("raced/leader"), "me");
+    await page.keyboard.press("Escape");
+  });
+
   browserTest("reveals hidden spaces and mixed line ends, and moves a key into a folder", async (page) => {
     await agent.put("kv/odd/name%20", "a\r\nb\n");
     await visit(page, "kv/odd/");

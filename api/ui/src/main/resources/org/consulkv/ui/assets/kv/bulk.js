@@ -4,7 +4,7 @@ import { encodePath } from "../core/router.js";
 import { bindingOf, healthRequest } from "./bindings.js";
 import { isDuration } from "./expiry.js";
 import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
-import { LockedError, requireNoLockBelow, requireNoSemaphore, requireUnlocked } from "./locks.js";
+import { LockedError, indexWithoutHolder, requireNoLockBelow, requireUnlocked } from "./locks.js";
 
 /** @import { Binding, CheckAdoption, Health } from "./bindings.js" */
 /** @typedef {{ TTL?: string, Health?: Health }} Details */
@@ -52,6 +52,9 @@ export async function currentDetails(key) {
   }
 }
 
+/** @param {number | undefined} index that a key was expected to have */
+const conflictOf = (index) => (index ? "was changed meanwhile" : "exists already");
+
 /**
  * Applies all operations or none.
  * @param {Operation[]} operations
@@ -65,7 +68,7 @@ export async function transact(operations) {
     const { Verb, Key, Index, Binding } = operations[OpIndex];
     if (Verb === "check-unlocked" && !error.isDenied && What.endsWith("is locked"))
       throw new LockedError(`A key in ${Key}`);
-    const reason = Verb === "delete-cas" ? "was changed meanwhile" : "exists already";
+    const reason = conflictOf(Index);
     const isConditional = ["cas", "delete-cas", "check-not-exists"].includes(Verb);
     const isStale = isConditional && !error.isDenied && (await differsFrom(Key, Index ?? 0));
     const message = isStale ? `The key ${Key} ${reason}.` : What;
@@ -100,7 +103,7 @@ async function applyLarge([{ Key, Value = "", Flags, TTL, Index }, ...rest]) {
     body: decodeBase64(Value),
   };
   if (!(await write({ ...request, needs: rule("key", Key, "write") })))
-    throw new Error(`The key ${Key} exists already.`);
+    throw new Error(`The key ${Key} ${conflictOf(Index)}.`);
   if (rest.length > 0) await transact(rest);
 }
 
@@ -237,7 +240,6 @@ export async function exportFolder(prefix, progress) {
  */
 export async function importFile(text, { prefix, replace, adoption }, checking, writing) {
   const keys = new Set();
-  const verb = replace ? { Verb: "set" } : { Verb: "cas", Index: 0 };
   const steps = [];
   for (const [at, item] of parseExport(text).entries()) {
     const [key, Value, Flags] = [item.key, item.value ?? "", String(item.flags ?? 0)];
@@ -253,7 +255,8 @@ export async function importFile(text, { prefix, replace, adoption }, checking, 
       throw new Error(`${where}: "binding" must be an object.`);
     const Key = prefix + key;
     if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${key}.`);
-    if (replace) await requireNoSemaphore(Key);
+    const Index = replace ? await indexWithoutHolder(Key, TTL !== undefined) : 0;
+    const verb = Index === undefined || keys.has(Key) ? { Verb: "set" } : { Verb: "cas", Index };
     keys.add(Key);
     steps.push(await withBinding([{ ...verb, Key, Value, Flags, TTL }], key, binding, adoption));
   }
