@@ -3,6 +3,7 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ class BehindBalancerTest {
         for (String command :
             List.of(
                 "reload",
+                "maint",
                 "maint -enable",
                 "services register -name=web",
                 "services deregister -id=web",
@@ -49,6 +51,7 @@ class BehindBalancerTest {
         assertThat(through(balancer, server, "info")).doesNotStartWith("1 ");
         assertThat(through(balancer, server, "services register -agentless -name=db -port=1"))
             .startsWith("Registered");
+        assertThat(through(balancer, server, "maint -agentless")).isEmpty();
         assertThat(through(balancer, server, "leave -node=misspelt")).startsWith("1 ");
         assertThat(through(balancer, server, "leave -node=")).startsWith("1 ");
         for (int i = 0; i < 10; i++) {
@@ -59,6 +62,57 @@ class BehindBalancerTest {
         assertThat(client.consul("maint", "-enable")).startsWith("Node maintenance");
         assertThat(server.consul("maint")).isEmpty();
       }
+    }
+  }
+
+  @Test
+  void aNameIsRefusedWhileTheBalancerMayChooseAServerThatIgnoresIt() throws IOException {
+    try (var agent = new TestAgent("agentless { enabled = true }");
+        var balancer = balancer(agent)) {
+      String name = "-node=" + agent.agent.config().node().name();
+      agent.lowerStateVersion();
+      assertThat(through(balancer, agent, "services register -agentless=false -name=a " + name))
+          .startsWith("1 ")
+          .contains("own address");
+      assertThat(agent.consul("services", "register", "-agentless=false", "-name=a", name))
+          .startsWith("Registered");
+    }
+  }
+
+  @Test
+  void maintListsAgentlessInstancesAndNoRandomServer() throws IOException {
+    try (var agent = new TestAgent("agentless { enabled = true }");
+        var balancer = balancer(agent)) {
+      agent.awaitRegistered();
+      agent.consul("services", "register", "-name=db", "-port=1");
+      agent.consul("maint", "-enable", "-service=db", "-reason=migration");
+      agent.consul("maint", "-enable", "-reason=kernel");
+      assertThat(through(balancer, agent, "maint"))
+          .doesNotStartWith("1 ")
+          .contains("migration")
+          .doesNotContain("kernel");
+    }
+  }
+
+  @Test
+  void aRestartEndsWhenOnlyOtherAgentsAnswer() throws IOException {
+    var others = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    others.createContext(
+        "/",
+        exchange -> {
+          boolean isRestart = exchange.getRequestURI().getPath().equals("/v1/agent/restart");
+          if (!isRestart) {
+            exchange.getResponseHeaders().add("X-Consul-Error-Kind", "misdirected");
+          }
+          exchange.sendResponseHeaders(isRestart ? 200 : 421, -1);
+          exchange.close();
+        });
+    others.start();
+    try (var shell = new TestAgent("");
+        var balancer = new RandomBalancer(List.of(others.getAddress()))) {
+      assertThat(through(balancer, shell, "restart -node=s1")).startsWith("The agent has stopped");
+    } finally {
+      others.stop(0);
     }
   }
 

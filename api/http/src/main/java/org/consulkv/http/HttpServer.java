@@ -85,6 +85,7 @@ import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
+import org.consulkv.state.StateVersion;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.SampleMetric;
@@ -272,7 +273,9 @@ public final class HttpServer implements AutoCloseable {
                         agentConfig.addresses().advertiseWan()),
                     agent.server().isPresent(),
                     agentConfig.agentless().enabled(),
-                    () -> agent.members(false).size() <= 1)),
+                    () -> agent.members(false).size() <= 1,
+                    () -> agent.server().filter(HttpServer::isUpgrading).isPresent(),
+                    IntendedAgent::isOnNetworkInterface)),
             routes(agent, config, reading, mayBlock, dispatcher),
             audit,
             new AccessLog(agent.cluster().requestLog())));
@@ -435,5 +438,9 @@ public final class HttpServer implements AutoCloseable {
   public void close() {
     listener.close();
     audit.close();
+  }
+
+  private static boolean isUpgrading(Server server) {
+    return server.store().snapshot().version() < StateVersion.NAMED_AGENTS;
   }
 }

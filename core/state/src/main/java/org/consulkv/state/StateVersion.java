@@ -76,6 +76,9 @@ public final class StateVersion {
   /// A sync keeps TTLs. A sync, a rollback and a transaction can refuse to end a lock. Since 2.3.0.
   public static final int KEPT_LOCKS_AND_TTLS = 5;
 
+  /// All servers refuse a request that names another agent. Since 2.3.0.
+  public static final int NAMED_AGENTS = 5;
+
   /// An agentless instance stores the hosts that have registered it, and keeps its address while it
   /// passes. Since 2.3.0.
   public static final int AGENTLESS_CLAIMS = 5;

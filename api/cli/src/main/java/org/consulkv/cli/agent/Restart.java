@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.CommandError;
@@ -68,7 +69,11 @@ public final class Restart extends OneAgentCommand {
     long endNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
     try {
       while (System.nanoTime() - endNanos < 0) {
-        client.withTimeout(STOP_TIMEOUT).get("/v1/agent/version").send().close();
+        try (Response answer = client.withTimeout(STOP_TIMEOUT).get("/v1/agent/version").send()) {
+          if (answer.hasKind(FailureKind.MISDIRECTED)) {
+            return; // a load balancer finds only other agents
+          }
+        }
         RetryDelay.REAL.pause(POLL);
       }
     } catch (ClientError _) {

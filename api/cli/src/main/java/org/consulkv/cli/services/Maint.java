@@ -5,6 +5,7 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FailureKind;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.RequestFailure;
@@ -56,7 +57,7 @@ public final class Maint extends ClientCommand {
 
         With -node, the servers forward the change to that node's agent, which must be
         running. For a node without an agent, they change the catalog. Through a load
-        balancer, a change needs -node, unless it is that of an agentless instance.
+        balancer, the command needs -node, except for agentless instances.
         """,
         "consul maint -enable -service=web-1 -reason='disk replacement'",
         "consul maint -disable -service=web-1",
@@ -123,10 +124,22 @@ public final class Maint extends ClientCommand {
 
   private int show(Client client, Terminal terminal) {
     Placement placement = Placement.of(agentless);
-    String ownNode =
-        placement == Placement.AGENTLESS
-            ? NodeNames.VIRTUAL
-            : client.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
+    String ownNode = NodeNames.VIRTUAL;
+    try {
+      if (placement != Placement.AGENTLESS) {
+        ownNode = nameOf(client.forOneAgent(""));
+      }
+    } catch (ClientError e) {
+      if (e.kind() != FailureKind.MISDIRECTED
+          || placement != Placement.DEFAULT
+          || !Placement.isAgentlessByDefault(client)) {
+        throw e;
+      }
+      terminal.error(
+          "Warning: Through a load balancer, only agentless instances are listed. For a node, add"
+              + " -node=NAME.");
+      placement = Placement.AGENTLESS;
+    }
     List<JsonObject> found = checks(placement, ownNode, client);
     try {
       if (placement == Placement.DEFAULT && Placement.isAgentlessByDefault(client)) {
@@ -149,6 +162,10 @@ public final class Maint extends ClientCommand {
       found.add(check.put("Node", nodeName).put("CheckID", id));
     }
     return found;
+  }
+
+  private static String nameOf(Client agent) {
+    return agent.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
   }
 
   private int showNode(Client client, Terminal terminal) {

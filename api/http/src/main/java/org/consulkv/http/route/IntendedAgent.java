@@ -2,11 +2,16 @@ package org.consulkv.http.route;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.URLDecoder;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
@@ -30,21 +35,36 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param advertised the IP addresses at which others are told to reach this agent
 /// @param isAlone whether the cluster has no other agent
+/// @param isUpgrading whether other servers may be of a release that ignores the header
+/// @param isOfInterface whether an address of this machine is [its own][#isOnNetworkInterface]
 public record IntendedAgent(
     String nodeName,
     List<String> advertised,
     boolean isServer,
     boolean expectsBalancer,
-    BooleanSupplier isAlone) {
+    BooleanSupplier isAlone,
+    BooleanSupplier isUpgrading,
+    Predicate<InetAddress> isOfInterface) {
   private static final String HEADER = "X-Consul-Agent";
   private static final String NAMED = "node=";
 
   /// @throws ApiException if the request names another agent
   public void requireName(ApiRequest request) {
     String intended = request.header(HEADER);
-    if (intended.startsWith(NAMED) && !isOwn(intended.substring(NAMED.length()))) {
-      throw misdirected("the request names another agent");
+    if (!intended.startsWith(NAMED) || isOwn(intended.substring(NAMED.length()))) {
+      return;
     }
+    // After status 421 the client connects again, until some agent acts.
+    if (isUpgrading.getAsBoolean()
+        && request.exchange().accepted() instanceof InetSocketAddress accepted
+        && !isDirect(DeclaredConnection.of(request), request.exchange().client(), accepted)) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          ErrorKind.UPGRADE_PENDING,
+          "nothing was done: until the upgrade is finalized, a load balancer may choose a server"
+              + " that ignores the name. Use the agent's own address");
+    }
+    throw misdirected("the request names another agent");
   }
 
   private boolean isOwn(String encoded) {
@@ -72,11 +92,25 @@ public record IntendedAgent(
 
   boolean isDirect(
       DeclaredConnection declared, SocketAddress client, @Nullable SocketAddress accepted) {
-    if (declared.endsAt(accepted) || isAdvertised(declared.to(), accepted)) {
+    if (isAdvertised(declared.to(), accepted)
+        || (accepted instanceof InetSocketAddress own
+            && declared.endsAt(own)
+            && (own.getAddress().isLoopbackAddress() || isOfInterface.test(own.getAddress())))) {
       return true;
     }
     boolean isNat = declared.to() != null && client.equals(declared.from());
     return !expectsBalancer && ((isNat && !isServer) || isAlone.getAsBoolean());
+  }
+
+  /// A passthrough balancer does not change packets: all its backends accept its address, by a
+  /// local route or on the loopback interface.
+  public static boolean isOnNetworkInterface(InetAddress address) {
+    try {
+      NetworkInterface found = NetworkInterface.getByInetAddress(address);
+      return found != null && !found.isLoopback();
+    } catch (SocketException e) {
+      throw new UncheckedIOException("failed to read the network interfaces", e);
+    }
   }
 
   /// Many agents advertise the loopback address, so that names none of them.

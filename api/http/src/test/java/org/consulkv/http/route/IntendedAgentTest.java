@@ -2,8 +2,10 @@ package org.consulkv.http.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Predicate;
 import org.consulkv.base.text.HostPort;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,14 +29,28 @@ class IntendedAgentTest {
           """)
   void tellsItsOwnAddressFromASharedOne(
       String way, String declared, String seen, String role, boolean isDirect) {
-    var agent =
-        new IntendedAgent(
-            "a", List.of("127.0.0.1", "192.0.2.1"), role.equals("server"), false, () -> false);
+    IntendedAgent agent = agent(role.equals("server"), _ -> true);
     assertThat(
             agent.isDirect(
                 DeclaredConnection.parse(declared), address(seen), address("10.0.0.1:8500")))
         .as(way)
         .isEqualTo(isDirect);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192.0.2.9:8500, false", "192.0.2.1:8500, true", "127.0.0.2:8500, true"})
+  void theAddressOfAPassthroughBalancerIsShared(String called, boolean isDirect) {
+    var declared = DeclaredConnection.parse("10.0.1.1:9 " + called);
+    assertThat(
+            agent(true, IntendedAgent::isOnNetworkInterface)
+                .isDirect(declared, address("10.0.1.1:9"), address(called)))
+        .isEqualTo(isDirect);
+  }
+
+  private static IntendedAgent agent(boolean isServer, Predicate<InetAddress> isOfInterface) {
+    List<String> advertised = List.of("127.0.0.1", "192.0.2.1");
+    return new IntendedAgent(
+        "a", advertised, isServer, false, () -> false, () -> false, isOfInterface);
   }
 
   private static InetSocketAddress address(String text) {
