@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.security.AclConfig;
 import org.consulkv.config.security.AclTokensConfig;
 import org.consulkv.environment.AgentException;
@@ -61,6 +62,23 @@ class AgentTokensTest {
       assertThat(put(api, "default", RunningApi.MANAGEMENT, body).status()).isEqualTo(200);
       assertThat(client.get("/v1/acl/tokens").answer().status()).isEqualTo(200);
     }
+  }
+
+  /// The first token could write the node, so the servers issued none for it.
+  @Test
+  void areExchangedWheneverTheAgentTokenIsReplaced() {
+    var tokens = new AgentTokens(CONFIGURED, Optional.empty());
+    var exchanges = new AtomicInteger();
+    tokens.onReplacedAgentToken(exchanges::incrementAndGet);
+    tokens.useNodeToken("a", "");
+
+    tokens.set(Kind.AGENT, "join");
+    assertThat(exchanges).hasValue(1);
+
+    tokens.useNodeToken("join", "node");
+    tokens.set(Kind.DNS, "other");
+    assertThat(tokens.agent()).isEqualTo("node");
+    assertThat(exchanges).hasValue(1);
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.security.AclConfig;
@@ -197,13 +198,18 @@ public final class AgentTokens {
     }
   }
 
-  /// Runs the action when the node's token must be requested again: the servers have refused it, as
-  /// after a restore, or the join token was replaced.
-  public void onOutdatedNodeToken(Runnable action) {
+  /// Runs the action when the servers have refused the node's token, as after a restore.
+  public void onRefusedNodeToken(Runnable action) {
     exchangers.add(action);
+  }
+
+  /// Runs the action when [#configuredAgent] was replaced. The new one may be a join token, also if
+  /// the old one was not.
+  public void onReplacedAgentToken(Runnable action) {
+    var last = new AtomicReference<>(configuredAgent());
     onChange(() -> {
-      NodeToken issued = nodeToken;
-      if (!issued.secret().isEmpty() && !issued.joinSecret().equals(configuredAgent())) {
+      String secret = configuredAgent();
+      if (!last.getAndSet(secret).equals(secret)) {
         action.run();
       }
     });

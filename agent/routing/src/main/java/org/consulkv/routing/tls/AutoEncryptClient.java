@@ -86,7 +86,8 @@ public final class AutoEncryptClient {
   public RpcClient start(RpcClient rpc) {
     cluster.servers().onChange(renewal::retryNow);
     tokens.onChange(renewal::retryNow);
-    tokens.onOutdatedNodeToken(renewal::renew);
+    tokens.onRefusedNodeToken(renewal::renew);
+    tokens.onReplacedAgentToken(renewal::renewAnew);
     renewal.renew();
     return new RenewingClient(rpc, renewal);
   }

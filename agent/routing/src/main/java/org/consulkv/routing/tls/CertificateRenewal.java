@@ -32,6 +32,7 @@ final class CertificateRenewal implements AutoCloseable {
   private int failures;
   private boolean running;
   private boolean changedWhileRunning;
+  private boolean outdatedWhileRunning;
   private boolean closed;
 
   /// @param request installs a new certificate and returns its lifetime, or throws; may block
@@ -56,6 +57,12 @@ final class CertificateRenewal implements AutoCloseable {
     }
   }
 
+  /// As [#renew], but also after a running request, which has a former token.
+  synchronized void renewAnew() {
+    outdatedWhileRunning = running;
+    renew();
+  }
+
   /// Retries a failed request at once, because there is a new server or token.
   synchronized void retryNow() {
     if (running) {
@@ -76,6 +83,7 @@ final class CertificateRenewal implements AutoCloseable {
     if (!running && !closed) {
       running = true;
       changedWhileRunning = false;
+      outdatedWhileRunning = false;
       executor.execute(this::run);
     }
   }
@@ -97,6 +105,9 @@ final class CertificateRenewal implements AutoCloseable {
     earliestNanos = clock.nanos() + MIN_PAUSE.toNanos();
     schedule(
         Durations.divide(lifetime, 2).plusNanos(randomSource.below(1 + lifetime.toNanos() / 5)));
+    if (outdatedWhileRunning) {
+      renew();
+    }
   }
 
   private synchronized void failed() {

@@ -14,9 +14,14 @@ class CertificateRenewalTest {
       new CertificateRenewal(this::request, time, time, new SeededRandomSource(1), Runnable::run);
   private int requests;
   private boolean failing;
+  private boolean replacesToken;
 
   private Duration request() {
     requests++;
+    if (replacesToken) {
+      replacesToken = false;
+      renewal.renewAnew();
+    }
     if (failing) {
       throw new AgentException("no server");
     }
@@ -59,6 +64,14 @@ class CertificateRenewalTest {
     }
 
     assertThat(requests).isEqualTo(3);
+  }
+
+  @Test
+  void repeatsARequestDuringWhichTheTokenWasReplaced() {
+    replacesToken = true;
+    renewal.renew();
+
+    assertThat(requestsWithin(Duration.ofHours(1))).isEqualTo(2);
   }
 
   @Test
