@@ -38,7 +38,8 @@ public final class RuleReview {
     try {
       RuleParser complete = RuleParser.afterReading(text, legacy, true);
       for (IgnoredName name : complete.ignored()) {
-        findings.add(new Finding(name.warning(), name.denies(), name.meant()));
+        List<Rule> meant = name.meant().stream().flatMap(this::merged).toList();
+        findings.add(new Finding(name.warning(), name.denies(), meant));
       }
       complete.written().forEach(this::review);
     } catch (RuleParser.InvalidRules e) {
@@ -170,6 +171,13 @@ public final class RuleReview {
     return Stream.of(Access.values())
         .filter(access -> access.compareTo(atMost) <= 0)
         .anyMatch(access -> rules.contains(new Rule(resource, name, prefix, access)));
+  }
+
+  /// What an ignored rule would mean beside a rule for the same name, as in a `namespace` block.
+  private Stream<Rule> merged(Rule rule) {
+    return hasRule(rule.resource(), rule.name(), rule.prefix(), Access.WRITE)
+        ? wider(rule).stream()
+        : Stream.of(rule);
   }
 
   /// The same access for the next wider prefix, if the rule has lost to a higher one. Two grants

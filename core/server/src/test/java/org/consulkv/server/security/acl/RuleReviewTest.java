@@ -70,6 +70,8 @@ class RuleReviewTest {
         "service 'DB' { policy = 'write' } service 'db' { policy = 'read' }",
         "operator = 'write' operator = 'deny'",
         WRITES_ALL + "keys_prefix 'app/' { policy = 'write' }",
+        "node_prefix '' { policy = 'write' } namespace_prefix '' { node_prefix '' { policy = 'read'"
+            + " } }",
         WRITES_ALL + "services 'web' { policy = 'read' }"
       })
   void warnsOfAGrantWithoutEffect(String rules) {
