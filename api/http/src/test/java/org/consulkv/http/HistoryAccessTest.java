@@ -168,6 +168,46 @@ class HistoryAccessTest {
     assertThat(get(token, "kv/app/gone?raw").text()).isEqualTo("secret");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"replaced", "deleted", "restored"})
+  void theActivityLogQuotesAFormerTargetOnlyToWritersAndEarlierReaders(String way)
+      throws IOException {
+    String nodes = "node_prefix \"\" { policy = \"read\" }\n";
+    String earlier = api.token(READ + nodes);
+    var keys = new CheckedKeys(api);
+    for (String key : List.of("app/kept", "app/db")) {
+      keys.put(key);
+      keys.bindOwn(key);
+    }
+    byte[] saved = get(MANAGEMENT, "snapshot").bytes();
+    keys.report("app/db", "critical", "dial secret:1");
+    switch (way) {
+      case "replaced" -> send("PUT", "kv/app/db?tcp=%7Bvalue%7D&probe-from=servers", "current:1");
+      case "deleted" -> send("DELETE", "kv/app/db", "");
+      default -> restore(saved);
+    }
+    keys.report("app/kept", "critical", "dial kept:1");
+    String later = api.token(READ + nodes);
+    String writer = api.token(nodes + "key_prefix \"app/\" { policy = \"write\" }");
+
+    assertThat(get(later, "activity").text())
+        .contains("app/db", "dial kept:1")
+        .doesNotContain("secret");
+    assertThat(get(later, "activity?filter=Reason+contains+secret").text())
+        .doesNotContain("app/db");
+    assertThat(get(earlier, "activity").text()).contains("dial secret:1");
+    assertThat(get(writer, "activity").text()).contains("dial secret:1");
+  }
+
+  private void restore(byte[] saved) throws IOException {
+    try (RawClient client = api.client()) {
+      client.send(
+          "PUT /v1/snapshot?token=%s HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n"
+              .formatted(MANAGEMENT, saved.length));
+      assertThat(client.send(saved).answer().status()).isEqualTo(200);
+    }
+  }
+
   @Test
   void editsThatGrantNothingKeepTheHistory() throws IOException {
     String policy = policy("", "read", READ);

@@ -51,6 +51,11 @@ public record ActivityRead(ActivitySelection selection, Range range, boolean isP
   }
 
   @Override
+  public boolean readsPast() {
+    return true;
+  }
+
+  @Override
   public boolean continuesIn(Snapshot snapshot) {
     return ActivityStatus.of(snapshot.lastExact(), WatchSet.NONE).hasIssued(range.after);
   }
@@ -94,7 +99,9 @@ public record ActivityRead(ActivitySelection selection, Range range, boolean isP
     boolean hasMore = false;
     Iterator<Activity> rows = Activity.after(context.snapshot(), after, context.watches());
     while (rows.hasNext() && (range.isLatest || !hasMore)) {
-      Activity stored = rows.next();
+      Activity stored =
+          ActivityVisibility.withoutFormerValue(
+              context.pastAccess(), context.snapshot().lastExact(), rows.next());
       Activity row =
           ActivityVisibility.restrict(
               context.authorizer(), stored, selection.names(stored) ? Access.READ : toSeeNames);

@@ -4,10 +4,15 @@ import java.util.stream.Stream;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.PastAccess;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.Subject;
 import org.consulkv.state.activity.Transition;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how much of a row a caller sees: as much as it could have read while the subject
@@ -44,6 +49,31 @@ final class ActivityVisibility {
       case LEADER, VOTERS, RESTORE, OVERLOAD ->
           caller.allows(Resource.OPERATOR, Access.READ) ? row : null;
     };
+  }
+
+  /// The output of a key's own check may quote the value that the key had, so it follows
+  /// [PastAccess]. A row does not say whether its check probed the value. It is known to quote no
+  /// former one while the key has the same binding, which each new value of such a check replaces.
+  static Activity withoutFormerValue(PastAccess access, Snapshot state, Activity row) {
+    Transition change = row.transition();
+    Subject subject = change.subject();
+    if (subject.kind() != Subject.Kind.KEY
+        || change.to().equals(Transition.REMOVED) // its reason is a fixed text
+        || row.index() > access.hiddenUpTo(subject.key())
+        || isOfPresentBinding(state, row)) {
+      return row;
+    }
+    return new Activity(
+        row.id(), row.index(), row.timeMillis(), row.isPriority(), change.because(""));
+  }
+
+  /// A restore keeps the rows, but replaces the bindings with older ones.
+  private static boolean isOfPresentBinding(Snapshot state, Activity row) {
+    return row.index() > state.restoreIndex()
+        && state
+            .first(BindingTables.ID, new Key(row.transition().subject().key()), WatchSet.NONE)
+            .filter(bound -> bound.index() <= row.index())
+            .isPresent();
   }
 
   private static @Nullable Activity ofKey(
