@@ -49,8 +49,9 @@ final class LogVisibility {
                   "watch_type"))
           .collect(Collectors.toUnmodifiableSet());
 
-  /// Starts the id of a key's own check, and is followed by the key.
-  private static final String KEY_CHECK = "key:";
+  /// These start the id of a key's own check. The key follows, or else the target, which may be its
+  /// value.
+  private static final List<String> KEY_CHECKS = List.of("key:", "key-check:");
 
   private final ReadScope reader;
   private final boolean readsAll;
@@ -88,7 +89,8 @@ final class LogVisibility {
 
   private boolean readsCheck(KeyValuePair id) {
     return reads(Resource.NODE, Resource.SERVICE)
-        && (!String.valueOf(id.value).startsWith(KEY_CHECK) || reads(Resource.KEY));
+        && (KEY_CHECKS.stream().noneMatch(String.valueOf(id.value)::startsWith)
+            || reads(Resource.KEY));
   }
 
   private boolean reads(Resource... resources) {

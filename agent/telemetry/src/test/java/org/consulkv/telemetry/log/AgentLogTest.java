@@ -117,6 +117,7 @@ class AgentLogTest {
           .addKeyValue("output", "<body>")
           .log("Check is now {}", "critical");
       LOG.atWarn().addKeyValue("check", "key:<probed>").addKeyValue("output", "<reply>").log("k");
+      LOG.atWarn().addKeyValue("check", "key-check:1:<target>").log("of an unnamed key");
       LOG.atInfo().addKeyValue("key", "<key>").addKeyValue("count", 7).log("key is failing");
       LOG.atDebug().addKeyValue("url", "/v1/kv/<url>").addKeyValue("status", "200").log("request");
       LOG.atDebug().addKeyValue("output", "<handler>").log("watch handler output");
@@ -148,7 +149,7 @@ class AgentLogTest {
             "key is failing: key=[hidden] count=7\n",
             "status=200",
             "joined [hidden]");
-    assertThat(streamed).hasSize(9);
+    assertThat(streamed).hasSize(10);
     assertThat(written()).contains("<body>", "<error>");
   }
 
@@ -158,7 +159,7 @@ class AgentLogTest {
     assertThat(revealed(streamedTo(false, Access.READ, Resource.NODE, Resource.SERVICE)))
         .containsExactly("body");
     assertThat(revealed(streamedTo(false, Access.READ, Resource.values())))
-        .containsExactly("body", "probed", "reply", "key", "url");
+        .containsExactly("body", "probed", "reply", "target", "key", "url");
     assertThat(streamedTo(false, Access.WRITE, Resource.values())).doesNotContain("[hidden]");
   }
 
