@@ -195,7 +195,9 @@ class NameModelTest {
           """;
       return rules.stream()
           .map(rule ->
-              "%s%s \"%s\" { policy = \"%4$s\" intentions = \"%4$s\" }"
+              (rule.resource().equals("service")
+                      ? "%s%s \"%s\" { policy = \"%4$s\" intentions = \"%4$s\" }"
+                      : "%s%s \"%s\" { policy = \"%4$s\" }")
                   .formatted(
                       rule.resource(),
                       rule.prefix() ? "_prefix" : "",

@@ -1,6 +1,7 @@
 package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.Locale;
@@ -218,10 +219,16 @@ class ResourcePermissionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"write, read, 403", "write, '', 403", "deny, write, 200"})
+  @CsvSource({"write, read, 403", "write, '', 403", "write, deny, 403"})
   void appliesTheLastOfRepeatedSettings(String first, String last, int status) {
     String token = API.token("acl = \"" + first + "\" acl = \"" + last + "\"");
     assertThat(send(token, "PUT acl/role/", "{'Name':'role'}").status()).isEqualTo(status);
+  }
+
+  @Test
+  void refusesADenialThatARepeatedSettingOverrides() {
+    assertThatThrownBy(() -> API.token("acl = \"deny\" acl = \"write\""))
+        .hasMessageContaining("is overridden");
   }
 
   @ParameterizedTest

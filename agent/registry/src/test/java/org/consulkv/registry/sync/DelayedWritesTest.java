@@ -148,10 +148,10 @@ class DelayedWritesTest {
       assertThat(stored).isCompleted();
     }
 
-    assertLateWritesChangeNothing();
     assertThat(leader.store.snapshot().first(BindingTables.STATUS_ID, key, WatchSet.NONE))
         .map(row -> row.history().status())
         .contains("passing");
+    assertLateWritesChangeNothing();
   }
 
   private void assertLateWritesChangeNothing() {

@@ -109,14 +109,17 @@ class ConsulRecordsTest {
             Token.class,
             token -> AclRecords.write(token, links),
             AclRecords::token,
-            "grants.templates"),
-        new Format<>(AclTables.POLICIES, Policy.class, AclRecords::write, AclRecords::policy),
+            "grants.templates",
+            "accessIndex"),
+        new Format<>(
+            AclTables.POLICIES, Policy.class, AclRecords::write, AclRecords::policy, "accessIndex"),
         new Format<>(
             AclTables.ROLES,
             Role.class,
             role -> AclRecords.write(role, links),
             AclRecords::role,
-            "grants.templates"),
+            "grants.templates",
+            "accessIndex"),
         new Format<>(
             AclTables.AUTH_METHODS, AuthMethod.class, AclRecords::write, AclRecords::authMethod),
         new Format<>(
