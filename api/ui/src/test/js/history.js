@@ -104,6 +104,7 @@ export function historyTests() {
     await page.goto("#/dc1/kv/shop/payments/config.json/edit?tab=history");
     await see(page, 'key "shop/payments/config.json" { policy = "write" }');
     await see(versions(page).first(), /token [0-9a-f]{8}/);
+    assert.equal(await versions(page).count(), 1); // the others were replaced before it had access
     assert.equal(await button(page, "Undo this change").count(), 0);
   });
 

@@ -89,6 +89,14 @@ const PROGRAMS = [
     SESSIONS,
   ),
   template(
+    "Vault agentless",
+    "Vault storage and service registration without client agents",
+    rule("key_prefix", "vault/", "write"),
+    rule("service", "vault", "write"),
+    rule("session", "_agentless", "write"),
+    rule("node", "_agentless", "read"),
+  ),
+  template(
     "Vault secrets",
     "Vault secrets engine",
     "# With this rule, a token can give itself every permission.",

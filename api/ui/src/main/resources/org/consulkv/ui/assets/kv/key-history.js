@@ -81,8 +81,9 @@ class KeyHistory extends View {
    */
   #rollback(target, label) {
     const writable = this.mayWrite("key", this.key);
-    if (!target || writable === undefined) return nothing;
+    if (writable === undefined) return nothing;
     if (!writable) return readOnlyNote(rule("key", this.key, "write"));
+    if (!target) return nothing;
     const description = `To the version with index ${target.Index}${target.Time ? `, of ${timeOf(target)}` : ""}.`;
     const open = () => openRollback({ key: this.key }, { index: target.Index, description });
     return html`<button class="primary" @click=${open}>${label}</button>`;
