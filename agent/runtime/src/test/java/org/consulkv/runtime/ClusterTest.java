@@ -25,15 +25,16 @@ import org.consulkv.registry.sync.CatalogCalls;
 import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.registry.sync.RegistryOperations;
 import org.consulkv.routing.acl.RemoteTokens;
+import org.consulkv.routing.operation.CallWorkers;
+import org.consulkv.routing.operation.Cluster;
+import org.consulkv.routing.operation.FencedWriter;
+import org.consulkv.routing.operation.OperationHandler;
+import org.consulkv.routing.operation.RemoteFailure;
+import org.consulkv.routing.operation.RemoteOperation;
 import org.consulkv.routing.query.QueryFailover;
 import org.consulkv.routing.router.CallOptions;
-import org.consulkv.routing.router.CallWorkers;
-import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.FakeCluster;
-import org.consulkv.routing.router.FencedWriter;
-import org.consulkv.routing.router.OperationHandler;
 import org.consulkv.routing.router.OperationsCodec;
-import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
@@ -295,7 +296,7 @@ class ClusterTest {
 
     assertThat(kindOf(denied)).isEqualTo(ErrorKind.FORBIDDEN);
     assertThat(kindOf(invalid)).isEqualTo(ErrorKind.BAD_REQUEST);
-    assertThat(invalid.exceptionNow()).matches(RpcErrors::isReported);
+    assertThat(invalid.exceptionNow()).matches(RemoteFailure::isReported);
     assertThat(observed)
         .as("the denial shows the present permissions")
         .singleElement()

@@ -18,7 +18,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.acl.AclReplication;
 import org.consulkv.routing.acl.AgentTokens;
-import org.consulkv.routing.router.RemoteOperation;
+import org.consulkv.routing.operation.RemoteOperation;
 import org.consulkv.runtime.Agent;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.server.Server;

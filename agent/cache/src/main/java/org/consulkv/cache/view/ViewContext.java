@@ -11,7 +11,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
-import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.operation.Cluster;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.routing.router.Reply;
+import org.consulkv.routing.operation.Reply;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.view.Changes;
 import org.consulkv.server.engine.view.Provenance;

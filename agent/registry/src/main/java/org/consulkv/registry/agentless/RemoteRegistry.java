@@ -1,8 +1,8 @@
 package org.consulkv.registry.agentless;
 
 import java.util.List;
-import org.consulkv.routing.router.RemoteOperation;
-import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.routing.operation.RemoteOperation;
+import org.consulkv.routing.operation.RemoteOperation.Trait;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;

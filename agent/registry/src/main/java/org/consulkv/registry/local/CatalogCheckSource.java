@@ -10,8 +10,8 @@ import org.consulkv.checks.schedule.AliasSource.AliasWatch;
 import org.consulkv.checks.schedule.AliasSource.Aliased;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
+import org.consulkv.routing.operation.Cluster;
 import org.consulkv.routing.router.CallOptions;
-import org.consulkv.routing.router.Cluster;
 import org.consulkv.server.discovery.catalog.AliasTarget;
 import org.consulkv.server.engine.log.QueryOptions;
 

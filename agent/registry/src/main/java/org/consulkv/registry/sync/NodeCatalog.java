@@ -2,9 +2,9 @@ package org.consulkv.registry.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
-import static org.consulkv.routing.router.RemoteOperation.Trait.IDEMPOTENT;
-import static org.consulkv.routing.router.RemoteOperation.Trait.TRUSTS_SERVERS;
-import static org.consulkv.routing.router.RemoteOperation.Trait.UNAUDITED;
+import static org.consulkv.routing.operation.RemoteOperation.Trait.IDEMPOTENT;
+import static org.consulkv.routing.operation.RemoteOperation.Trait.TRUSTS_SERVERS;
+import static org.consulkv.routing.operation.RemoteOperation.Trait.UNAUDITED;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,11 +16,11 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.registry.local.CatalogCheckSource;
 import org.consulkv.registry.local.CriticalServiceReaper;
+import org.consulkv.routing.operation.Cluster;
+import org.consulkv.routing.operation.FencedWriter;
+import org.consulkv.routing.operation.RemoteOperation;
+import org.consulkv.routing.operation.Reply;
 import org.consulkv.routing.router.CallOptions;
-import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.FencedWriter;
-import org.consulkv.routing.router.RemoteOperation;
-import org.consulkv.routing.router.Reply;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;

@@ -25,7 +25,7 @@ import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.registry.sync.RegistryOperations;
 import org.consulkv.registry.sync.SyncIntervals;
 import org.consulkv.routing.acl.AgentTokens;
-import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.operation.Cluster;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.format.json.JsonDecodeException;

@@ -18,7 +18,7 @@ import org.consulkv.registry.keycheck.KeyCheckCalls;
 import org.consulkv.registry.keycheck.KeyCheckClient;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
 import org.consulkv.registry.local.SimulatedAgent;
-import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.operation.Cluster;
 import org.consulkv.routing.router.FakeCluster;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.RpcRateLimiter;

@@ -10,12 +10,12 @@ import org.consulkv.config.security.AclConfig;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.routing.operation.Cluster;
+import org.consulkv.routing.operation.RemoteFailure;
+import org.consulkv.routing.operation.RemoteOperation;
+import org.consulkv.routing.operation.Reply;
 import org.consulkv.routing.router.CallOptions;
-import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.RemoteOperation;
-import org.consulkv.routing.router.Reply;
 import org.consulkv.routing.router.Router;
-import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.routing.router.Timelines;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
@@ -399,6 +399,6 @@ public final class RemoteTokens implements TokenSource {
       return Optional.of(new Answer(Optional.empty()));
     }
     // A policy that the server cannot read may be one that denies.
-    return Optional.of(ALLOWS_NOTHING).filter(_ -> RpcErrors.isReported(failure));
+    return Optional.of(ALLOWS_NOTHING).filter(_ -> RemoteFailure.isReported(failure));
   }
 }

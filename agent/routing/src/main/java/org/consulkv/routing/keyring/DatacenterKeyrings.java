@@ -15,9 +15,9 @@ import org.consulkv.membership.pool.KeyringOperations.KeyringRequest.KeyringActi
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.operation.CallWorkers;
+import org.consulkv.routing.retry.DirectCall;
 import org.consulkv.routing.router.AgentCalls;
-import org.consulkv.routing.router.CallWorkers;
-import org.consulkv.routing.router.DirectCall;
 import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;

@@ -9,7 +9,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.state.codec.CallMethod;
 
 /// Sends and answers calls about one particular agent, which are neither routed nor retried.
-/// Everything that any server can answer is a [RemoteOperation] instead.
+/// Everything that any server can answer is a `RemoteOperation` instead.
 public final class AgentCalls {
   private AgentCalls() {}
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// server may be frozen or gone, and any other one can now say what became of them.
 ///
 /// Threading: thread-safe. Of two concurrent positions either may be kept.
-final class Attempts {
+public final class Attempts {
   /// About a seventh of the outcomes that a server keeps with its default heap.
   private static final long SAFE_WRITES = 10_000;
 
@@ -52,14 +52,14 @@ final class Attempts {
   }
 
   /// Returns a new attempt; null if the write must be sent without one.
-  @Nullable WriteAttempt after(TermPosition position) {
+  public @Nullable WriteAttempt after(TermPosition position) {
     return position.permitsAttempts()
         ? new WriteAttempt(agent, numbers.incrementAndGet(), position, false)
         : null;
   }
 
   /// Returns the attempt that follows a refused one, as [#after(TermPosition)].
-  @Nullable WriteAttempt after(AttemptRefusedException refusal) {
+  public @Nullable WriteAttempt after(AttemptRefusedException refusal) {
     if (refusal.next().permitsAttempts()) {
       set(refusal.next());
     }
@@ -67,7 +67,7 @@ final class Attempts {
   }
 
   /// The last position that a server has named; null if it is too old.
-  @Nullable TermPosition recent() {
+  public @Nullable TermPosition recent() {
     Known last = known;
     return last != null && clock.nanos() - last.sinceNanos() < last.maxAgeNanos()
         ? last.position()
@@ -93,7 +93,7 @@ final class Attempts {
   }
 
   /// Records a position that a server has named for attempts.
-  void set(TermPosition position) {
+  public void set(TermPosition position) {
     Known before = known;
     long now = clock.nanos();
     known = new Known(position, now, maxAgeNanos(before, position, now));
@@ -114,20 +114,20 @@ final class Attempts {
     return Math.clamp((long) nanos, MIN_AGE_NANOS, MAX_AGE_NANOS);
   }
 
-  void forget() {
+  public void forget() {
     known = null;
   }
 
-  boolean hasOpen() {
+  public boolean hasOpen() {
     return open.hasAny();
   }
 
   /// Fails the answer to an attempt with an unknown outcome when its term has ended.
-  void endWithTerm(WriteAttempt attempt, CompletableFuture<?> answer) {
+  public void endWithTerm(WriteAttempt attempt, CompletableFuture<?> answer) {
     open.add(answer, attempt.after());
   }
 
-  void endBefore(TermPosition now) {
+  public void endBefore(TermPosition now) {
     open.forEach((answer, after) -> {
       if (after.cluster() == now.cluster() && after.term() < now.term()) {
         answer.completeExceptionally(OutageException.lost("the leader has changed", null));

@@ -40,7 +40,7 @@ public record CallOptions(
   }
 
   /// Names the server process that has answered this agent's last wait; see [Timelines].
-  CallOptions after(long process) {
+  public CallOptions after(long process) {
     return new CallOptions(
         token, datacenter, query, known.withProcess(process), needsLeader, holds);
   }

@@ -33,7 +33,7 @@ public record ForwardingQueues(AdmissionQueue writes, AdmissionQueue reads) {
   }
 
   /// Returns null for a call whose time says nothing about the load of this datacenter.
-  @Nullable AdmissionQueue queueFor(Destination destination, RoutedCall call) {
+  public @Nullable AdmissionQueue queueFor(Destination destination, RoutedCall call) {
     if (destination instanceof Destination.Datacenter
         || call.has(Trait.BLOCKS)
         || call.has(Trait.INDIRECT)) {
@@ -42,7 +42,7 @@ public record ForwardingQueues(AdmissionQueue writes, AdmissionQueue reads) {
     return call.has(Trait.QUERY) ? reads : writes;
   }
 
-  static void releaseAfter(CompletableFuture<Answer> call, Permit permit) {
+  public static void releaseAfter(CompletableFuture<Answer> call, Permit permit) {
     AsyncErrors.whenDone(
         call,
         (answer, failure) -> {

@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Fails a call because no server could answer it, and not because one has refused it.
 
-sealed class OutageException extends ApiException {
-  OutageException(ErrorKind kind, String message, @Nullable Throwable cause) {
+public sealed class OutageException extends ApiException {
+  public OutageException(ErrorKind kind, String message, @Nullable Throwable cause) {
     super(kind, message);
     initCause(cause);
   }
 
-  static OutageException noLeader() {
+  public static OutageException noLeader() {
     return new OutageException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, null);
   }
 
-  static OutageException lost(String reason, @Nullable Throwable cause) {
+  public static OutageException lost(String reason, @Nullable Throwable cause) {
     return new OutageException(
         ErrorKind.UNKNOWN_OUTCOME,
         "rpc error: the response was lost, the change may have been made: " + reason,
@@ -25,8 +25,8 @@ sealed class OutageException extends ApiException {
   }
 
   /// The server knows no datacenter of that name, as opposed to one whose servers do not answer.
-  static final class UnknownDatacenter extends OutageException {
-    UnknownDatacenter() {
+  public static final class UnknownDatacenter extends OutageException {
+    public UnknownDatacenter() {
       super(ErrorKind.NO_SERVER, Router.NO_PATH, null);
     }
   }

@@ -108,7 +108,7 @@ public final class Positions {
   /// have returned to a copy of their data.
   ///
   /// @param before from before the linearizable query that got the answer
-  void correct(ReplyHeader before, Provenance answer) {
+  public void correct(ReplyHeader before, Provenance answer) {
     if (answer.cluster() == before.cluster() && answer.stateIndex() < before.index()) {
       var confirmed =
           ReplyHeader.of(before.datacenter(), answer.cluster(), answer.stateIndex(), false);

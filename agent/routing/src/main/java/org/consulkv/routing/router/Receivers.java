@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The agents to which one request may be sent, in rounds.
 ///
 /// Threading: one step of its request at a time.
-interface Receivers {
+public interface Receivers {
   /// Returns an agent that has not been tried in this round. Returns null at the end of a round;
   /// the following call begins another.
   @Nullable InetSocketAddress next();
@@ -39,7 +39,7 @@ interface Receivers {
     private final Router.Leadership leadership;
     private boolean isTried;
 
-    Leader(Router.Leadership leadership) {
+    public Leader(Router.Leadership leadership) {
       this.leadership = leadership;
     }
 

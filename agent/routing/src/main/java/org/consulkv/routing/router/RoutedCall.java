@@ -74,7 +74,7 @@ public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transpor
     }
   }
 
-  boolean has(Trait trait) {
+  public boolean has(Trait trait) {
     return traits.contains(trait);
   }
 }

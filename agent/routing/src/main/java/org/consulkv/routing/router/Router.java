@@ -30,7 +30,7 @@ import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
 /// What an agent knows about the ways to the servers: which one leads, in which order to call them,
-/// and whether they are in reach. Each [RetryLoop] draws on it, and is woken by it.
+/// and whether they are in reach. Each `RetryLoop` draws on it, and is woken by it.
 ///
 /// Threading: thread-safe.
 public final class Router implements AutoCloseable {
@@ -148,7 +148,7 @@ public final class Router implements AutoCloseable {
   }
 
   /// Counts a call that is not repeatable.
-  void countWrite() {
+  public void countWrite() {
     writes.incrementAndGet();
   }
 
@@ -174,7 +174,7 @@ public final class Router implements AutoCloseable {
   }
 
   /// Sets the action that runs when [#leaderReported] names another server. It must not block.
-  void onNewLeader(Consumer<ServerInfo> action) {
+  public void onNewLeader(Consumer<ServerInfo> action) {
     onNewLeader = action;
   }
 
@@ -191,7 +191,8 @@ public final class Router implements AutoCloseable {
   /// frozen or cut off would keep it until its connection times out.
   ///
   /// @param blocks whether it may wait for so long that the server becomes the leader first
-  void endWithLeadership(InetSocketAddress server, boolean blocks, CompletableFuture<?> query) {
+  public void endWithLeadership(
+      InetSocketAddress server, boolean blocks, CompletableFuture<?> query) {
     ServerInfo reported = reportedLeader;
     boolean mayLead =
         reported == null
@@ -212,7 +213,7 @@ public final class Router implements AutoCloseable {
   }
 
   /// Whether gossip shows more than one server of this datacenter, alive or not.
-  boolean hasSeveralServers() {
+  public boolean hasSeveralServers() {
     return directory.servers(config.datacenter()).size() > 1;
   }
 
@@ -221,7 +222,7 @@ public final class Router implements AutoCloseable {
     return leadership.leads();
   }
 
-  boolean isServer() {
+  public boolean isServer() {
     return !leadership.equals(Leadership.NONE);
   }
 
@@ -257,15 +258,15 @@ public final class Router implements AutoCloseable {
     return timers;
   }
 
-  Attempts attempts() {
+  public Attempts attempts() {
     return attempts;
   }
 
-  RpcRateLimiter rateLimiter() {
+  public RpcRateLimiter rateLimiter() {
     return rateLimiter;
   }
 
-  Duration holdTimeout() {
+  public Duration holdTimeout() {
     return config.holdTimeout();
   }
 
@@ -273,12 +274,12 @@ public final class Router implements AutoCloseable {
     return randomSource;
   }
 
-  RpcClient rpc() {
+  public RpcClient rpc() {
     return rpc;
   }
 
   /// The client for one call.
-  RpcClient rpc(Destination destination) {
+  public RpcClient rpc(Destination destination) {
     if (destination instanceof Destination.Datacenter(String name)) {
       remoteCalls.add(1);
       return rpc.in(name);
@@ -286,7 +287,7 @@ public final class Router implements AutoCloseable {
     return rpc;
   }
 
-  Leadership leadership() {
+  public Leadership leadership() {
     return leadership;
   }
 
@@ -304,7 +305,7 @@ public final class Router implements AutoCloseable {
   }
 
   /// The places of the requests that wait for a destination; null stands for this agent.
-  Account waitingPlaces(@Nullable Destination destination) {
+  public Account waitingPlaces(@Nullable Destination destination) {
     return destination instanceof Destination.Datacenter(String name)
         ? waitingForRemote.computeIfAbsent(name, _ -> Account.ofSlots(config.maxWaiting()))
         : waiting;
@@ -326,7 +327,7 @@ public final class Router implements AutoCloseable {
   ///
   /// @param destination null for this agent
   /// @param earlier the number of the request's earlier pauses
-  void pause(@Nullable Destination destination, int earlier, Duration limit, Runnable step) {
+  public void pause(@Nullable Destination destination, int earlier, Duration limit, Runnable step) {
     if (destination instanceof Destination.Datacenter) {
       Duration pause = randomSource.around(config.pause(earlier));
       timers.after(pause.compareTo(limit) < 0 ? pause : limit, step);

@@ -9,7 +9,6 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.OverloadException;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -26,20 +25,14 @@ public final class RpcErrors {
     return AsyncErrors.cause(failure) instanceof OutageException.UnknownDatacenter;
   }
 
-  /// Whether a request of a [RetryLoop] has failed because no server could answer, and not because
+  /// Whether a request of a `RetryLoop` has failed because no server could answer, and not because
   /// one has refused it.
   public static boolean isOutage(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof OutageException;
   }
 
-  /// Whether another server has received an operation, and has reported this error about it.
-  public static boolean isReported(Throwable failure) {
-    Throwable cause = AsyncErrors.cause(failure);
-    return cause instanceof RemoteFailure.Reported || cause instanceof OverloadException;
-  }
-
   /// Any failure of a call that the transport has not classified counts as a lost answer.
-  static RpcException ofCall(Throwable failure) {
+  public static RpcException ofCall(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     return cause instanceof RpcException known
         ? known
@@ -54,7 +47,7 @@ public final class RpcErrors {
     }
   }
 
-  static RunningCall translated(CompletableFuture<Bytes> answer, RunningCall result) {
+  public static RunningCall translated(CompletableFuture<Bytes> answer, RunningCall result) {
     AsyncErrors.whenDone(
         answer,
         (bytes, failure) -> {
@@ -67,7 +60,7 @@ public final class RpcErrors {
     return result;
   }
 
-  static RpcException toRpcException(Throwable failure) {
+  public static RpcException toRpcException(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof RpcException known) {
       return known;

@@ -58,7 +58,7 @@ public final class RpcRateLimiter {
   /// Counts a request that goes to a server.
   ///
   /// @throws ApiException if it exceeds the limit
-  void admit() {
+  public void admit() {
     calls.add(1);
     if (!tryTake()) {
       exceeded.add(1);
@@ -67,7 +67,7 @@ public final class RpcRateLimiter {
   }
 
   /// Counts an admitted request that has got no answer.
-  void countFailure() {
+  public void countFailure() {
     failed.add(1);
   }
 

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// heartbeats close a dead connection sooner, and so is a method that a server lacks. Calls that
 /// depend on other datacenters have their own order of servers, so that their delays and errors do
 /// not move the others.
-final class ServerSearch implements Receivers {
+public final class ServerSearch implements Receivers {
   private static final String NO_SERVERS = "No known Consul servers";
 
   /// A server that takes longer without a reason becomes the last choice.
@@ -46,7 +46,7 @@ final class ServerSearch implements Receivers {
   private static final Duration MAX_SEARCH = Duration.ofMillis(500);
 
   /// A call of a blocking query that has lasted this long was waiting on a working server.
-  static final Duration WAITED = Envelope.MIN_STALE_WAIT.minusMillis(500);
+  public static final Duration WAITED = Envelope.MIN_STALE_WAIT.minusMillis(500);
 
   private final Router router;
   private final RoutedCall call;
@@ -75,7 +75,7 @@ final class ServerSearch implements Receivers {
 
   private long sentNanos;
 
-  ServerSearch(Router router, String datacenter, RoutedCall call) {
+  public ServerSearch(Router router, String datacenter, RoutedCall call) {
     this.router = router;
     this.call = call;
     remote = router.isRemote(datacenter);

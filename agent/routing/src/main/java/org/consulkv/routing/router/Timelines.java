@@ -55,7 +55,8 @@ public final class Timelines {
   ///
   /// @param rewinds counts [Change#REWOUND], so that concurrent queries report it once
   /// @param process that of the last answer to a blocking query; before one, of the first answer
-  record Known(long cluster, long restoreIndex, long stateIndex, long rewinds, long process) {}
+  public record Known(
+      long cluster, long restoreIndex, long stateIndex, long rewinds, long process) {}
 
   private static final class History {
     private long cluster;
@@ -104,7 +105,7 @@ public final class Timelines {
     }
   }
 
-  synchronized Known known(String datacenter) {
+  public synchronized Known known(String datacenter) {
     History history = histories.get(datacenter);
     return history == null
         ? new Known(0, 0, 0, 0, 0)
@@ -118,7 +119,7 @@ public final class Timelines {
 
   /// Records the process that has answered a blocking query. Other queries must not count: some go
   /// to another server, and each of them would then end the next wait.
-  synchronized void waitedAt(String datacenter, Provenance answer) {
+  public synchronized void waitedAt(String datacenter, Provenance answer) {
     History history = histories.get(datacenter);
     if (history != null && answer.cluster() != 0) {
       history.process = answer.process();
@@ -130,7 +131,7 @@ public final class Timelines {
   /// @param before from before the query was sent
   /// @param isConfirmed whether the query was linearizable
   /// @return whether the state is earlier than a known one, and a leader could confirm it
-  boolean answered(String datacenter, Known before, Provenance answer, boolean isConfirmed) {
+  public boolean answered(String datacenter, Known before, Provenance answer, boolean isConfirmed) {
     if (answer.cluster() == 0) {
       return false;
     }

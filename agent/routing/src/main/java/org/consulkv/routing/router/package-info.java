@@ -1,4 +1,4 @@
-/// Calls to other agents: choice of the server, retries while none can answer, and rate limits.
+/// The choice of servers, and what all calls between agents share: their frame, errors and limits.
 @NullMarked
 package org.consulkv.routing.router;
 

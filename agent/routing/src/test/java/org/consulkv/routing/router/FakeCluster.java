@@ -47,16 +47,16 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   /// Calls reach real servers when this has completed.
   public CompletableFuture<?> delivery = CompletableFuture.completedFuture(null);
 
-  Streams streams =
+  public Streams streams =
       (_, _) -> {
         throw new RpcException(Reason.UNREACHABLE, "there are no streams here");
       };
   public Optional<String> leader = Optional.empty();
   public boolean leads;
-  int agents = 1;
-  Runnable leaderReady = () -> {};
-  boolean isStarting;
-  int leaderLookups;
+  public int agents = 1;
+  public Runnable leaderReady = () -> {};
+  public boolean isStarting;
+  public int leaderLookups;
 
   RpcRateLimiter rateLimiter = RpcRateLimiter.NONE;
 
@@ -73,7 +73,7 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
     return router(seed, held, this);
   }
 
-  Router router(long seed, int held, Leadership leadership) {
+  public Router router(long seed, int held, Leadership leadership) {
     return new Router(
         this,
         this,
@@ -109,7 +109,7 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   }
 
   /// The answer of a server to a streaming request.
-  interface Streams {
+  public interface Streams {
     InputStream answer(String server, InputStream request) throws IOException;
   }
 

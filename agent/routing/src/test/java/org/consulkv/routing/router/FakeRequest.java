@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.routing.retry.RetryLoop;
+import org.consulkv.routing.retry.Routable;
 import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Trait;
 import org.consulkv.server.engine.error.ApiException;
@@ -24,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A front end whose gateway redirects each request, unless it is for the leader and this agent
 /// leads.
-final class FakeRequest implements Routable {
-  static final Bytes HERE = Bytes.utf8("here");
+public final class FakeRequest implements Routable {
+  public static final Bytes HERE = Bytes.utf8("here");
 
   /// The attempts and inquiries of all calls, and of all further passes through the gateway.
-  final List<WriteAttempt> attempts = new ArrayList<>();
+  public final List<WriteAttempt> attempts = new ArrayList<>();
 
-  final List<Duration> timeouts = new ArrayList<>();
-  final CompletableFuture<Bytes> result = new CompletableFuture<>();
-  boolean wasReturned;
+  public final List<Duration> timeouts = new ArrayList<>();
+  public final CompletableFuture<Bytes> result = new CompletableFuture<>();
+  public boolean wasReturned;
 
   private final Set<Trait> traits;
   private Role role = Role.FIRST;
@@ -49,62 +51,62 @@ final class FakeRequest implements Routable {
     this.traits = Set.of(traits);
   }
 
-  static FakeRequest write() {
+  public static FakeRequest write() {
     return new FakeRequest();
   }
 
-  static FakeRequest idempotent() {
+  public static FakeRequest idempotent() {
     return new FakeRequest(Trait.IDEMPOTENT);
   }
 
-  static FakeRequest of(Trait... traits) {
+  public static FakeRequest of(Trait... traits) {
     return new FakeRequest(traits);
   }
 
-  FakeRequest as(Role other) {
+  public FakeRequest as(Role other) {
     role = other;
     return this;
   }
 
-  FakeRequest by(CallerId other) {
+  public FakeRequest by(CallerId other) {
     caller = other;
     return this;
   }
 
-  FakeRequest until(Deadline other) {
+  public FakeRequest until(Deadline other) {
     deadline = other;
     return this;
   }
 
-  FakeRequest attempting(WriteAttempt first) {
+  public FakeRequest attempting(WriteAttempt first) {
     attempt = first;
     return this;
   }
 
-  FakeRequest withoutWaiting() {
+  public FakeRequest withoutWaiting() {
     holds = false;
     return this;
   }
 
-  FakeRequest answeredWithoutLeader() {
+  public FakeRequest answeredWithoutLeader() {
     isLeaderless = true;
     return this;
   }
 
-  FakeRequest dueAtOnce(boolean isDue) {
+  public FakeRequest dueAtOnce(boolean isDue) {
     isDueAtOnce = isDue;
     return this;
   }
 
-  CompletableFuture<Bytes> toLeader(Router router) {
+  public CompletableFuture<Bytes> toLeader(Router router) {
     return to(router, Destination.LEADER);
   }
 
-  CompletableFuture<Bytes> toServer(Router router) {
+  public CompletableFuture<Bytes> toServer(Router router) {
     return to(router, Destination.ANY_SERVER);
   }
 
-  CompletableFuture<Bytes> toDatacenter(Router router, String name) {
+  public CompletableFuture<Bytes> toDatacenter(Router router, String name) {
     return to(router, new Destination.Datacenter(name));
   }
 

@@ -2,8 +2,8 @@ package org.consulkv.runtime.diagnostics;
 
 import java.util.List;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.RemoteOperation;
+import org.consulkv.routing.operation.Cluster;
+import org.consulkv.routing.operation.RemoteOperation;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.activity.ReportOverload;
 import org.consulkv.server.engine.load.CallerRates;

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.consensus.RatisLog;
 import org.consulkv.membership.pool.AgentNetwork;
-import org.consulkv.routing.router.CallWorkers;
+import org.consulkv.routing.operation.CallWorkers;
 
 /// The parts of an agent that own sockets, or that all agents of a process share. Everything else
 /// is the same wherever an agent runs.

@@ -2,10 +2,10 @@ package org.consulkv.runtime.upgrade;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.routing.operation.Cluster;
+import org.consulkv.routing.operation.RemoteOperation;
+import org.consulkv.routing.operation.RemoteOperation.Trait;
 import org.consulkv.routing.router.CallOptions;
-import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.RemoteOperation;
-import org.consulkv.routing.router.RemoteOperation.Trait;
 import org.consulkv.server.cluster.upgrade.UpgradeOperations;
 import org.consulkv.server.cluster.upgrade.UpgradeStatus;
 

@@ -30,7 +30,7 @@ import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.routing.operation.LengthPrefixed;
 import org.consulkv.routing.router.Positions;
 import org.consulkv.rpc.RpcServer;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.routing.operation.LengthPrefixed;
 import org.consulkv.routing.router.Positions;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long. A

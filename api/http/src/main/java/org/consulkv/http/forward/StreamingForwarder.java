@@ -24,13 +24,13 @@ import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
-import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.routing.operation.LengthPrefixed;
+import org.consulkv.routing.retry.StreamedRequest;
 import org.consulkv.routing.router.Positions;
 import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Trait;
-import org.consulkv.routing.router.StreamedRequest;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Destination;
 

@@ -2,8 +2,8 @@ package org.consulkv.http.route;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.consulkv.routing.router.RetryLoop;
-import org.consulkv.routing.router.RetryableWrites;
+import org.consulkv.routing.retry.RetryLoop;
+import org.consulkv.routing.retry.RetryableWrites;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 

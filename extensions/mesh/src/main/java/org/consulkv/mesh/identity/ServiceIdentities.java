@@ -19,7 +19,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.acl.AgentTokens;
-import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.operation.Cluster;
 import org.consulkv.runtime.Agent;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.server.Server;

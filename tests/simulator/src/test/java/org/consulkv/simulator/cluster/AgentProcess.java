@@ -28,7 +28,7 @@ import org.consulkv.ports.DurableLog;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.routing.router.CallWorkers;
+import org.consulkv.routing.operation.CallWorkers;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.runtime.driver.AgentDrivers;
 import org.consulkv.simulator.driver.SimulatedAgentNetwork;

@@ -24,7 +24,7 @@ import org.consulkv.http.stream.Presences;
 import org.consulkv.http.stream.ProxyRestarts;
 import org.consulkv.http.stream.RowPolls;
 import org.consulkv.ports.Clock;
-import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.operation.Cluster;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;

@@ -24,7 +24,7 @@ import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.routing.operation.LengthPrefixed;
 import org.consulkv.runtime.Agent;
 
 /// All methods that a connection in Consul's protocol can reach, also through another server.

@@ -1,6 +1,7 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.util.Objects;
+import org.consulkv.routing.router.CallOptions;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Operation;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -8,6 +8,8 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.routing.router.OperationsCodec.Failure;
 import org.consulkv.routing.router.OperationsCodec.OperationReply;
+import org.consulkv.routing.router.OutageException;
+import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.OverloadException;
@@ -18,7 +20,7 @@ import org.consulkv.server.engine.view.Provenance;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the error of an operation to its message in a reply, and back.
-final class RemoteFailure {
+public final class RemoteFailure {
   private RemoteFailure() {}
 
   /// An unknown token, with the state in which a server has looked for it.
@@ -48,9 +50,15 @@ final class RemoteFailure {
     }
   }
 
+  /// Whether another server has received an operation, and has reported this error about it.
+  public static boolean isReported(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof Reported || cause instanceof OverloadException;
+  }
+
   /// Returns the reply for an error that another server would report too.
   ///
-  /// @throws RpcException for any other, so that the caller's [RetryLoop] decides what to try next
+  /// @throws RpcException for any other, so that the caller's `RetryLoop` decides what to try next
   static OperationReply toReply(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof Revoked revoked) {

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

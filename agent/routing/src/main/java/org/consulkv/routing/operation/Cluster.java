@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.util.List;
 import java.util.Map;
@@ -10,8 +10,14 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.operation.RemoteOperation.Trait;
+import org.consulkv.routing.retry.RetryableWrites;
+import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.OperationsCodec.Fence;
-import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.routing.router.Positions;
+import org.consulkv.routing.router.ReplyHeader;
+import org.consulkv.routing.router.Router;
+import org.consulkv.routing.router.Timelines;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.engine.error.ApiException;
@@ -44,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// while it is degraded: the calling agent then tries the next server.
 ///
 /// Futures fail with the [ApiException] that the operation has caused, wherever it ran.
-/// [RpcErrors#isOutage] recognizes those that mean that no server could answer.
+/// `RpcErrors#isOutage` recognizes those that mean that no server could answer.
 ///
 /// Threading: thread-safe. Futures complete on threads that must not be blocked. Cancelling one
 /// ends the wait of a blocking query; cancelling a future that depends on it does not.

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import static java.util.Objects.requireNonNull;
 
@@ -16,14 +16,21 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.routing.router.RetryPolicy.Decision;
-import org.consulkv.routing.router.RetryPolicy.Failure;
-import org.consulkv.routing.router.RetryPolicy.Kind;
-import org.consulkv.routing.router.RetryPolicy.Situation;
-import org.consulkv.routing.router.Routable.Role;
+import org.consulkv.routing.retry.RetryPolicy.Decision;
+import org.consulkv.routing.retry.RetryPolicy.Failure;
+import org.consulkv.routing.retry.RetryPolicy.Kind;
+import org.consulkv.routing.retry.RetryPolicy.Situation;
+import org.consulkv.routing.retry.Routable.Role;
+import org.consulkv.routing.router.ForwardingQueues;
+import org.consulkv.routing.router.OutageException;
+import org.consulkv.routing.router.Receivers;
+import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Hop;
 import org.consulkv.routing.router.RoutedCall.Trait;
+import org.consulkv.routing.router.Router;
+import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.routing.router.ServerSearch;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;

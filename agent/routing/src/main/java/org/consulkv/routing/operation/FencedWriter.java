@@ -1,9 +1,10 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.OperationsCodec.Fence;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.discovery.fence.RenewFence;

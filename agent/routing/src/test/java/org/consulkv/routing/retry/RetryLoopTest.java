@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,13 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.routing.router.Routable.Role;
+import org.consulkv.routing.retry.Routable.Role;
+import org.consulkv.routing.router.FakeCluster;
+import org.consulkv.routing.router.FakeRequest;
+import org.consulkv.routing.router.Positions;
+import org.consulkv.routing.router.ReplyHeader;
+import org.consulkv.routing.router.RoutedCall;
+import org.consulkv.routing.router.Router;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Deadline;

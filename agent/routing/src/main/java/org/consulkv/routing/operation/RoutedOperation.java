@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -11,10 +11,18 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.operation.RemoteOperation.Trait;
+import org.consulkv.routing.retry.RetryLoop;
+import org.consulkv.routing.retry.Routable;
+import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.OperationsCodec.OperationCall;
 import org.consulkv.routing.router.OperationsCodec.OperationReply;
-import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.routing.router.OutageException;
+import org.consulkv.routing.router.Positions;
+import org.consulkv.routing.router.ReplyHeader;
+import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.RoutedCall.Answer;
+import org.consulkv.routing.router.Router;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import org.consulkv.server.engine.view.Provenance;
 import org.jspecify.annotations.Nullable;

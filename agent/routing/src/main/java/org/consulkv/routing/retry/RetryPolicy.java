@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 /// **What happens after a failure.** The one decision of the [RetryLoop], for relayed requests and
 /// remote operations alike (ADR 0710). The first row that matches applies:

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
@@ -11,8 +11,10 @@ import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Trait;
+import org.consulkv.routing.router.Router;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.WriteAttempt;

@@ -1,9 +1,10 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +11,7 @@ import java.io.SequenceInputStream;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.routing.router.FakeCluster;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Destination;
 import org.junit.jupiter.api.BeforeEach;

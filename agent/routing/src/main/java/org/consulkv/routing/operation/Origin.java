@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isForwarded whether a follower has sent it
 /// @param isServer whether a server runs it for its own agent, with all permissions
-/// @param seenIndex see [Positions]; 0 for a call of this agent
+/// @param seenIndex see `Positions`; 0 for a call of this agent
 /// @param result what the caller waits for; a [RunningCall] if that is another agent
 record Origin(
     RpcPeer peer,

@@ -1,6 +1,7 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.log.WriteAttempt;

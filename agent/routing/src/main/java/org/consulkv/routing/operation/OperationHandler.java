@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -19,10 +19,14 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
+import org.consulkv.routing.operation.RemoteOperation.Trait;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.OpenCalls;
+import org.consulkv.routing.router.OperationsCodec;
 import org.consulkv.routing.router.OperationsCodec.Fence;
 import org.consulkv.routing.router.OperationsCodec.OperationCall;
 import org.consulkv.routing.router.OperationsCodec.OperationReply;
-import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.engine.blocking.ParkedQuery;

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -7,7 +7,11 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.router.AgentCalls;
+import org.consulkv.routing.router.AttemptCalls;
 import org.consulkv.routing.router.AttemptCalls.PositionRequest;
+import org.consulkv.routing.router.Attempts;
+import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.log.TermPosition;
@@ -40,7 +44,7 @@ public final class RetryableWrites {
   /// Whether the servers that gossip shows have a use for attempts.
   private record Survey(boolean permitsAttempts, long untilNanos) {}
 
-  RetryableWrites(Router router, Optional<Server> server, RpcMethods methods) {
+  public RetryableWrites(Router router, Optional<Server> server, RpcMethods methods) {
     this.router = router;
     attempts = router.attempts();
     this.server = server.orElse(null);

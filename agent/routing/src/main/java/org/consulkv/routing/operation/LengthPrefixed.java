@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.consulkv.routing.router.RetryPolicy.Decision;
-import org.consulkv.routing.router.RetryPolicy.Failure;
-import org.consulkv.routing.router.RetryPolicy.Kind;
-import org.consulkv.routing.router.RetryPolicy.Situation;
+import org.consulkv.routing.retry.RetryPolicy.Decision;
+import org.consulkv.routing.retry.RetryPolicy.Failure;
+import org.consulkv.routing.retry.RetryPolicy.Kind;
+import org.consulkv.routing.retry.RetryPolicy.Situation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,10 +1,13 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.retry;
 
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.routing.router.OutageException;
+import org.consulkv.routing.router.Router;
+import org.consulkv.routing.router.ServerSearch;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Destination;
 import org.jspecify.annotations.Nullable;

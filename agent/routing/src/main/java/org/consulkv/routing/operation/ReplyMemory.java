@@ -1,9 +1,9 @@
-package org.consulkv.routing.router;
+package org.consulkv.routing.operation;
 
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
-import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.routing.operation.RemoteOperation.Trait;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.routing.operation;
+
+import org.jspecify.annotations.NullMarked;

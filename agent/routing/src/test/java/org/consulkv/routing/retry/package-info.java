@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.routing.retry;
+
+import org.jspecify.annotations.NullMarked;
