@@ -23,7 +23,8 @@ class TestTiersTest {
       Pattern.compile("@(Test|ParameterizedTest|SeededTest|RepeatedTest|TestFactory)\\b");
   private static final Pattern TIER =
       Pattern.compile("@(ProcessTier|ProgramTier|KubernetesTier|FaultTier|Benchmark)\\b");
-  private static final Pattern FAULT_TIER = Pattern.compile("@(FaultTier|LongFaultsOnly)\\b");
+  private static final Pattern FAULT_TIER =
+      Pattern.compile("@(FaultTier|LongFaultsOnly|UpgradeOnly)\\b");
   private static final Pattern APP_TIER = Pattern.compile("@(ProgramTier|KubernetesTier)\\b");
   private static final Pattern SKIPS =
       Pattern.compile(

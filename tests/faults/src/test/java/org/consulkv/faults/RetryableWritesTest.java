@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.consulkv.faults.node.Retry.succeed;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +32,7 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
-import org.consulkv.testkit.tier.LongFaultsOnly;
+import org.consulkv.testkit.tier.UpgradeOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,33 +80,12 @@ class RetryableWritesTest {
     }
   }
 
-  /// The cluster starts at a state version without retryable writes. No agent restarts after the
-  /// finalization, so each has to notice it while it runs.
-  @LongFaultsOnly
-  @Test
-  void noRequestFailsOnceAnUpgradeIsFinalized() throws Exception {
-    Distribution older = Distribution.withSecondStateVersion(folder);
-    try (Cluster cluster = Cluster.start(folder, 3, it -> it.running(older).secured(true))) {
-      Node client = cluster.startClientAgent(it -> it.running(older));
-      for (Node agent : cluster.withClientAgents(cluster.nodes())) {
-        agent.terminate();
-        agent.change(agent.settings().running(Distribution.current()));
-        agent.start();
-      }
-      client.awaitRegistered();
-      succeed("finalize", () -> client.client().post("/v1/operator/upgrade/finalize", ""));
-
-      loseLeaders(cluster, client, _ -> {});
-      assertThat(failures).isEmpty();
-      assertAppliedOnce(cluster);
-    }
-  }
-
+  @UpgradeOnly
   @ParameterizedTest
   @CsvSource({"1, false", "3, false", "0, true"})
   void noRequestFailsInAClusterWithOlderAgents(int olderServers, boolean isClientOlder)
       throws Exception {
-    Distribution older = Distribution.previous(folder);
+    Distribution older = Distribution.previous();
     var launched = new AtomicInteger();
     UnaryOperator<NodeSettings> server =
         it ->

@@ -9,15 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.consulkv.faults.cluster.ClientAgent;
 import org.consulkv.faults.cluster.Cluster;
-import org.consulkv.faults.cluster.Voters;
-import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
-import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.faults.workload.StrictClients;
-import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -123,19 +119,7 @@ class RollingRestartTest {
     way.stop(server);
     clients.awaitProgress(100);
     server.start();
-    awaitHealthy(cluster, other);
+    cluster.awaitHealthy(other);
     clients.awaitProgress(100);
-  }
-
-  /// Waits for `consul operator autopilot state` to report a healthy cluster, as an operator does
-  /// before the next restart.
-  private static void awaitHealthy(Cluster cluster, Node asked) {
-    Await.until(
-        TimeLimits.HANG,
-        () ->
-            asked.client().get("/v1/operator/autopilot/health") instanceof Answer.Reply reply
-                && reply.status() == 200,
-        () -> "all servers are healthy" + cluster.tails());
-    Voters.awaitAllSee(cluster.nodes());
   }
 }

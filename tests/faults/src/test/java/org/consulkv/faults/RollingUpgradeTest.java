@@ -20,46 +20,54 @@ import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
+import org.consulkv.faults.workload.StrictClients;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
+import org.consulkv.testkit.tier.UpgradeOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents are upgraded to the current build from one with a lower version of the state, one after
-/// the other, while clients write and read.
+/// Agents of the previous release are replaced by the current build, one after the other, while
+/// clients write and read.
 @FaultTier
+@UpgradeOnly
 class RollingUpgradeTest {
   private static final int CLIENTS = 9;
-  private static final String NEW_FEATURE =
-      """
-      [{"KV": {"Verb": "set", "Key": "probed",
-               "Binding": {"Check": {"TCP": "192.0.2.1:9"}, "ProbeFrom": "servers"}}}]
-      """;
 
   private final TestScale scale = TestScale.ofThisRun();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
-  /// Access control and TLS are on, because they add calls between the agents.
+  /// Access control and TLS are on, because they add calls between the agents. The election timeout
+  /// is the default: with the shortest, a pause of a busy machine deposes the leader.
   @Test
-  void losesNoWriteInAnUpgradeAndADowngrade() {
-    Distribution older = Distribution.previous(folder);
-    try (Cluster cluster =
-        Cluster.start(folder, 3, settings -> settings.running(older).secured(true))) {
+  void failsNoRequestInAnUpgradeAndADowngrade() {
+    Distribution older = Distribution.previous();
+    UnaryOperator<NodeSettings> deployed =
+        settings ->
+            settings.running(older).secured(true).with("performance", "{ raft_multiplier = 5 }");
+    try (Cluster cluster = Cluster.start(folder, 3, deployed)) {
       // An agent that left would be removed from the catalog, with the sessions of its clients.
       Node client =
-          cluster.startClientAgent(
-              settings -> settings.running(older).with("leave_on_terminate", "false"));
+          cluster.startClientAgent(it -> deployed.apply(it).with("leave_on_terminate", "false"));
       client.awaitRegistered();
       List<Node> agents = Stream.concat(cluster.nodes().stream(), Stream.of(client)).toList();
       try (Load load = Load.startOn(agents, CLIENTS, scale.seed())) {
         // In the same order, so that the client agent meets servers of the other release both ways.
         for (Distribution release : List.of(Distribution.current(), older)) {
-          for (Node agent : agents) {
-            replace(agent, release, agents, load);
+          try (StrictClients strict =
+              StrictClients.start(client.client(), cluster.nodes().getLast().client())) {
+            for (Node server : cluster.nodes()) {
+              strict.readFrom(cluster.others(server).getFirst().client());
+              replace(server, release, agents, load);
+              cluster.awaitHealthy(server);
+              strict.awaitProgress(100);
+            }
+            assertThat(strict.failures()).as("failed requests%s", cluster.tails()).isEmpty();
           }
+          replace(client, release, agents, load);
         }
         load.stop();
         load.check();
@@ -69,41 +77,8 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void losesNoWriteAndRefusesNewFeaturesUntilTheUpgradeIsFinalized() {
-    Distribution older = Distribution.withFirstStateVersion(folder);
-    Distribution next = Distribution.current();
-    try (Cluster cluster =
-            Cluster.start(folder, 3, settings -> settings.running(older).secured(false));
-        Load load = Load.startOn(cluster.nodes(), CLIENTS, scale.seed())) {
-      List<Node> servers = cluster.nodes();
-      for (Node server : servers) {
-        assertThat(useNewFeature(servers.getFirst())).isNotEqualTo(200);
-        replace(server, next, servers, load);
-      }
-
-      // No request prevents a downgrade, although all servers support the feature.
-      Node returning = servers.getFirst();
-      assertThat(useNewFeature(returning)).isNotEqualTo(200);
-      replace(returning, older, servers, load);
-      assertThat(useNewFeature(servers.getLast())).isNotEqualTo(200);
-      replace(returning, next, servers, load);
-
-      awaitAnswer(returning, "Finalized the upgrade");
-      Await.until(
-          TimeLimits.HANG,
-          () -> useNewFeature(returning) == 200,
-          () -> "the key is written once the upgrade is finalized" + cluster.tails());
-      load.stop();
-      load.check();
-      Replicas.assertAgree(servers);
-
-      assertRefusesToStart(returning, older);
-    }
-  }
-
-  @Test
   void finalizesAnUpgradeOnlyWhenAllServersRunTheNewRelease() {
-    Distribution older = Distribution.previous(folder);
+    Distribution older = Distribution.previous();
     Distribution next = Distribution.current();
     try (Cluster cluster =
             Cluster.start(folder, 3, settings -> settings.running(older).secured(false));
@@ -137,7 +112,7 @@ class RollingUpgradeTest {
 
   @Test
   void formsANewClusterOfBothReleases() {
-    Distribution older = Distribution.previous(folder);
+    Distribution older = Distribution.previous();
     var launched = new AtomicInteger();
     UnaryOperator<NodeSettings> firstIsOlder =
         settings -> launched.getAndIncrement() == 0 ? settings.running(older) : settings;
@@ -189,12 +164,5 @@ class RollingUpgradeTest {
     WriteAvailability.untilAllTakeWrites(all);
     long before = load.done();
     Await.until(TimeLimits.HANG, () -> load.done() > before + 200, () -> "answers" + agent.tail());
-  }
-
-  /// The status of the answer; 0 if there is none.
-  private static int useNewFeature(Node server) {
-    return server.client().put("/v1/txn", NEW_FEATURE) instanceof Answer.Reply reply
-        ? reply.status()
-        : 0;
   }
 }

@@ -156,6 +156,18 @@ public final class Cluster implements AutoCloseable {
     return node.start();
   }
 
+  /// Waits for `consul operator autopilot state` to report a healthy cluster, as an operator does
+  /// before the next restart.
+  public void awaitHealthy(Node asked) {
+    Await.until(
+        TimeLimits.HANG,
+        () ->
+            asked.client().get("/v1/operator/autopilot/health") instanceof Answer.Reply reply
+                && reply.status() == 200,
+        () -> "all servers are healthy" + tails());
+    Voters.awaitAllSee(nodes());
+  }
+
   /// Launches a further server on a host of its own, without waiting for it. May be called once.
   public Node launchAdditionalServer() {
     Node node = server(network.machines().get(bootstrapExpect));

@@ -61,10 +61,10 @@ final class Deployment implements AutoCloseable {
   /// Starts the agents, and returns when all of them serve requests and have their tokens.
   static Deployment start(Path folder) {
     Distribution distribution = Distribution.withRareFullSyncs(folder);
-    return start(folder, false, settings -> withAgentlessSetting(settings).running(distribution));
+    return start(folder, false, settings -> settings.running(distribution));
   }
 
-  /// The same with TLS and gossip encryption, and without the setting for agentless registration.
+  /// The same with TLS and gossip encryption.
   ///
   /// @param change changes the settings of each agent
   static Deployment startSecured(Path folder, UnaryOperator<NodeSettings> change) {
@@ -83,7 +83,7 @@ final class Deployment implements AutoCloseable {
   }
 
   /// Changes only the settings of the servers of `dc1`.
-  static NodeSettings withAgentlessSetting(NodeSettings settings) {
+  private static NodeSettings withAgentlessSetting(NodeSettings settings) {
     return settings.name().startsWith("server")
         ? settings.with("agentless", "{ enabled = true }")
         : settings;
@@ -91,7 +91,8 @@ final class Deployment implements AutoCloseable {
 
   private void startAgents(boolean tls, UnaryOperator<NodeSettings> change) {
     for (int i = 0; i < NAMES.size(); i++) {
-      agents.add(new Node(change.apply(settings(NAMES.get(i), network.machines().get(i), tls))));
+      NodeSettings settings = settings(NAMES.get(i), network.machines().get(i), tls);
+      agents.add(new Node(change.apply(withAgentlessSetting(settings))));
     }
     start(agents);
     createPolicy(

@@ -84,13 +84,16 @@ public final class DiscoveryChecker implements AutoCloseable {
     }
   }
 
-  private DiscoveryChecker(Deployment deployment, long seed, List<ActivityChecker> activity) {
+  private DiscoveryChecker(Deployment deployment, long seed) {
     this.deployment = deployment;
     this.seed = seed;
     random =
         new Random(new Random(seed).nextLong()); // the first numbers of similar seeds are close
     balancer = new Balancer(Reachability.of(deployment).readyAgents(), random.nextLong());
-    this.activity = activity;
+    activity =
+        List.of(
+            new ActivityChecker(deployment.servers(), List.of(Subject.SERVICE, Subject.KEYS)),
+            new ActivityChecker(List.of(deployment.remote()), List.of(Subject.REMOTE_SERVICE)));
   }
 
   /// Starts the agents, backends and observers, and returns when all answers are right.
@@ -102,22 +105,9 @@ public final class DiscoveryChecker implements AutoCloseable {
 
   /// The same on agents that are running. The checker closes the deployment.
   static DiscoveryChecker start(Deployment deployment, long seed) {
-    List<ActivityChecker> activity =
-        List.of(
-            new ActivityChecker(deployment.servers(), List.of(Subject.SERVICE, Subject.KEYS)),
-            new ActivityChecker(List.of(deployment.remote()), List.of(Subject.REMOTE_SERVICE)));
-    return start(new DiscoveryChecker(deployment, seed, activity), true);
-  }
-
-  /// The same on agents whose state version has neither agentless instances nor an activity log.
-  /// The checker closes the deployment.
-  static DiscoveryChecker startBeforeUpgrade(Deployment deployment, long seed) {
-    return start(new DiscoveryChecker(deployment, seed, List.of()), false);
-  }
-
-  private static DiscoveryChecker start(DiscoveryChecker checker, boolean agentless) {
+    var checker = new DiscoveryChecker(deployment, seed);
     try {
-      checker.startInstances(agentless);
+      checker.startInstances();
       checker.startObservers();
       checker.judge();
       return checker;
@@ -127,13 +117,11 @@ public final class DiscoveryChecker implements AutoCloseable {
     }
   }
 
-  private void startInstances(boolean agentless) {
+  private void startInstances() {
     for (Registration registration : Registration.values()) {
       if (registration.isAgentless()) {
-        if (agentless) {
-          addAgentless(registration);
-          addAgentless(registration);
-        }
+        addAgentless(registration);
+        addAgentless(registration);
       } else if (registration == Registration.JAVA_CLIENT) {
         // The servers' setting would make it agentless.
         deployment.clients().forEach(client -> add(registration, client));
@@ -158,20 +146,10 @@ public final class DiscoveryChecker implements AutoCloseable {
         new Instance("web-" + instances.size(), registration, balancer, deployment, journal));
   }
 
-  /// Starts an agentless instance of each kind, once the upgrade is finalized.
-  void startAgentlessInstances() {
-    int first = instances.size();
-    Stream.of(Registration.values()).filter(Registration::isAgentless).forEach(this::addAgentless);
-    List<Instance> added = instances.subList(first, instances.size());
-    added.forEach(Instance::start);
-    registerAliases(added);
-    judge();
-  }
-
-  private void registerAliases(List<Instance> of) {
+  private void registerAliases() {
     Token token = deployment.createToken("alias", "discover");
     for (Node agent : deployment.agents()) {
-      for (Instance instance : of) {
+      for (Instance instance : instances) {
         if (Lookup.ALIAS_CHECKS.isAvailable(instance.subject(), agent)) {
           registerAlias(agent, instance, token);
         }
@@ -182,7 +160,7 @@ public final class DiscoveryChecker implements AutoCloseable {
   private void startObservers() {
     rotateObserverTokens();
     deployment.createPolicy("alias", "service \"alias\" { policy = \"write\" }");
-    registerAliases(instances);
+    registerAliases();
     for (Node agent : deployment.agents()) {
       for (Lookup lookup : Lookup.values()) {
         var context =

@@ -1,25 +1,17 @@
 package org.consulkv.faults.discovery;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.faults.node.Retry.succeed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.faults.cluster.Replicas;
-import org.consulkv.faults.kv.KvJson;
-import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
-import org.consulkv.faults.node.NodeSettings;
-import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
-import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
-import org.consulkv.testkit.tier.LongFaultsOnly;
+import org.consulkv.testkit.tier.UpgradeOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -33,7 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Isolated("its six agents would starve other tests")
 @FaultTier
-@LongFaultsOnly
+@UpgradeOnly
 class DiscoveryUpgradeTest {
   private static final int CLIENTS = 5;
 
@@ -44,38 +36,30 @@ class DiscoveryUpgradeTest {
 
   @Test
   void upgradesTheServersFirstAndThenDowngrades() {
-    Distribution older = Distribution.previous(folder);
-    Deployment deployment = start(it -> Deployment.withAgentlessSetting(it).running(older));
+    Deployment deployment = start();
     try (var checker = DiscoveryChecker.start(deployment, seed);
         Load load = Load.startOn(localAgents(deployment), CLIENTS, seed)) {
       List<Node> agents = concat(allServers(deployment), deployment.clients());
-      restart(checker, agents, DiscoveryUpgradeTest::upgraded);
-      restart(checker, agents.reversed(), it -> it.running(older));
+      restart(checker, agents, Distribution.current());
+      restart(checker, agents.reversed(), Distribution.previous());
 
       assertNothingIsLost(deployment, load);
     }
   }
 
-  /// Both datacenters are at state version 2, because their last upgrade was not finalized.
   @Test
   void upgradesTheClientAgentsFirstAndThenFinalizes() {
-    Distribution older = Distribution.previous(folder);
-    Distribution oldest = Distribution.withSecondStateVersion(folder);
-    Deployment deployment =
-        start(it -> it.running(List.of("server1", "remote").contains(it.name()) ? oldest : older));
-    try (var checker = DiscoveryChecker.startBeforeUpgrade(deployment, seed);
+    Deployment deployment = start();
+    try (var checker = DiscoveryChecker.start(deployment, seed);
         Load load = Load.startOn(localAgents(deployment), CLIENTS, seed)) {
       restart(
           checker,
           concat(deployment.clients(), allServers(deployment).reversed()),
-          DiscoveryUpgradeTest::upgraded);
+          Distribution.current());
 
       for (Node agent : List.of(deployment.clients().getFirst(), deployment.remote())) {
-        assertThat(agent.client().get("/v1/activity").reply().status()).isEqualTo(400);
         succeed("finalize", () -> agent.client().post("/v1/operator/upgrade/finalize", ""));
-        assertLogsAFailure(agent);
       }
-      checker.startAgentlessInstances();
       checker.check(PartialFault.SERVER_RESTARTED);
 
       assertNothingIsLost(deployment, load);
@@ -85,12 +69,12 @@ class DiscoveryUpgradeTest {
   /// The logs are short, so that servers load and receive snapshots of the other release. A client
   /// agent that left would be removed from the catalog, with the sessions of the workload. With
   /// faster elections, TLS handshakes on a busy machine would keep the servers without a leader.
-  private Deployment start(UnaryOperator<NodeSettings> release) {
+  private Deployment start() {
     return Deployment.startSecured(
         folder,
         settings ->
-            release
-                .apply(settings)
+            settings
+                .running(Distribution.previous())
                 .with("leave_on_terminate", "false")
                 .with("performance", "{ raft_multiplier = 5 }")
                 .with("raft_snapshot_threshold", "100")
@@ -98,37 +82,8 @@ class DiscoveryUpgradeTest {
                 .with("raft_trailing_logs", "50"));
   }
 
-  private static NodeSettings upgraded(NodeSettings settings) {
-    return Deployment.withAgentlessSetting(settings).running(Distribution.current());
-  }
-
-  private static void restart(
-      DiscoveryChecker checker, List<Node> agents, UnaryOperator<NodeSettings> change) {
-    agents.forEach(agent -> checker.restart(agent, change.apply(agent.settings())));
-  }
-
-  private static void assertLogsAFailure(Node agent) {
-    String service = "{\"Name\":\"logged\",\"Check\":{\"TTL\":\"1h\",\"Status\":\"passing\"}}";
-    Await.until(
-        TimeLimits.HANG,
-        () -> agent.client().get("/v1/activity") instanceof Answer.Reply it && it.status() == 200,
-        () -> "the activity log begins" + agent.tail());
-    succeed("register", () -> agent.client().put("/v1/agent/service/register", service));
-    awaitRow(agent, "registered");
-    succeed("fail", () -> agent.client().put("/v1/agent/check/fail/service:logged", ""));
-    awaitRow(agent, "critical");
-  }
-
-  private static void awaitRow(Node agent, String state) {
-    Await.until(
-        TimeLimits.HANG,
-        () -> rows(agent).findValuesAsText("To").contains(state),
-        () -> "the activity log has a row with the state " + state + ": " + rows(agent));
-  }
-
-  private static JsonNode rows(Node agent) {
-    return KvJson.tree(
-        succeed("read the activity log", () -> agent.client().get("/v1/activity?service=logged")));
+  private static void restart(DiscoveryChecker checker, List<Node> agents, Distribution release) {
+    agents.forEach(agent -> checker.restart(agent, agent.settings().running(release)));
   }
 
   private static void assertNothingIsLost(Deployment deployment, Load load) {

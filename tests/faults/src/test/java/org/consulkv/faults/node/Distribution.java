@@ -6,9 +6,6 @@ import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.ConstantInstruction;
-import java.lang.classfile.instruction.ReturnInstruction;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -44,47 +41,13 @@ public record Distribution(Path executable, Map<String, String> environment, boo
     return new Distribution(folder.resolve("bin/consul"), Map.of(), false);
   }
 
-  /// The release from which the current build is upgraded: the directory in the system property
-  /// `consul.previous.dist`, or else the current build with the latest state version of that
-  /// release.
-  public static Distribution previous(Path scratch) {
-    String folder = System.getProperty("consul.previous.dist");
-    return folder == null
-        ? withLatestStateVersion("OF_PREVIOUS_RELEASE", scratch.resolve("previous-state-version"))
-        : in(Path.of(folder).toAbsolutePath());
-  }
-
-  /// The current build, except that `StateVersion.latest` returns 1. So it behaves as a release
-  /// that predates the later versions of the state: it refuses their commands, logs and snapshots.
-  ///
-  /// @param scratch receives the changed class, which precedes the jars on the class path
-  public static Distribution withFirstStateVersion(Path scratch) {
-    return withLatestStateVersion("FIRST", scratch.resolve("first-state-version"));
-  }
-
-  /// The same with version 2, which has no agentless instances, retryable writes or activity log.
-  /// One such server gives a new cluster that version, as if its last upgrade was not finalized.
-  public static Distribution withSecondStateVersion(Path scratch) {
-    return withLatestStateVersion("KEY_PROBES", scratch.resolve("second-state-version"));
-  }
-
-  /// @param constant the name of a constant in `StateVersion`
-  private static Distribution withLatestStateVersion(String constant, Path classes) {
-    return withChangedClass(
-        classes,
-        "org/consulkv/state/StateVersion.class",
-        ClassTransform.transformingMethodBodies(
-            method -> method.methodName().equalsString("latest"),
-            (code, element) -> {
-              if (element instanceof ReturnInstruction) {
-                code.pop()
-                    .getstatic(
-                        ClassDesc.of("org.consulkv.state.StateVersion"),
-                        constant,
-                        ConstantDescs.CD_int);
-              }
-              code.with(element);
-            }));
+  /// The release from which the current build is upgraded. The system property
+  /// `consul.previous.dist` names its directory.
+  public static Distribution previous() {
+    String folder =
+        Objects.requireNonNull(
+            System.getProperty("consul.previous.dist"), "run this test with: tests/run upgrade");
+    return in(Path.of(folder).toAbsolutePath());
   }
 
   /// The current build, except that the intervals of anti-entropy of ten seconds or more last

@@ -29,7 +29,7 @@ final class CaseFinder implements TestExecutionListener {
         .execute(
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(selector)
-                .filters(TagFilter.includeTags("faults"))
+                .filters(TagFilter.includeTags("faults & !upgrade"))
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                 .configurationParameter(
                     "junit.jupiter.extensions.autodetection.include", DryRun.class.getName())

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +32,9 @@ public final class StrictClients implements AutoCloseable {
   private static final int SERVER_READERS = 2;
   private static final Duration WAIT = Duration.ofSeconds(3);
   private static final Duration SESSION_TTL = Duration.ofSeconds(10);
-  private static final String FOLDER = "strict/";
+
+  /// Its own, because earlier clients leave their keys and their lock behind.
+  private final String folder = "strict/" + UUID.randomUUID() + "/";
 
   private final Client agent;
   private final ReentrantReadWriteLock serverLock = new ReentrantReadWriteLock();
@@ -58,15 +61,16 @@ public final class StrictClients implements AutoCloseable {
   /// @param server used by further readers until [#readFrom] selects another one
   public static StrictClients start(Client agent, Client server) {
     StrictClients clients = new StrictClients(agent, server);
-    boolean _ = new Kv(agent).put(FOLDER + "first", "").get();
+    boolean _ = new Kv(agent).put(clients.folder + "first", "").get();
     for (int i = 0; i < WRITERS; i++) {
-      clients.loop("writer" + i, clients.new Writer(FOLDER + i));
+      clients.loop("writer" + i, clients.new Writer(clients.folder + i));
     }
     for (int i = 0; i < WATCHERS; i++) {
-      clients.loop("watcher" + i, clients.new Watcher(FOLDER + i));
+      clients.loop("watcher" + i, clients.new Watcher(clients.folder + i));
     }
     clients.loop("lock holder", clients.new LockHolder());
-    clients.loop("stale reader", () -> clients.expectOk("GET /v1/kv/" + FOLDER + "first?stale"));
+    clients.loop(
+        "stale reader", () -> clients.expectOk("GET /v1/kv/" + clients.folder + "first?stale"));
     clients.loop("catalog reader", () -> clients.expectOk("GET /v1/catalog/nodes"));
     for (int i = 0; i < SERVER_READERS; i++) {
       clients.loop("server reader" + i, clients::readFromServer);
@@ -122,7 +126,7 @@ public final class StrictClients implements AutoCloseable {
   private void readFromServer() {
     serverLock.readLock().lock();
     try {
-      new Kv(server).list(FOLDER, ReadConsistency.DEFAULT).get();
+      new Kv(server).list(folder, ReadConsistency.DEFAULT).get();
     } finally {
       serverLock.readLock().unlock();
     }
@@ -194,7 +198,6 @@ public final class StrictClients implements AutoCloseable {
 
   /// Holds a lock with a session that it renews.
   private final class LockHolder implements Step {
-    private static final String LOCK = "lock";
     private String session = "";
 
     @Override
@@ -206,7 +209,7 @@ public final class StrictClients implements AutoCloseable {
       if (!(renewed instanceof Answer.Reply reply) || reply.status() != 200) {
         throw new AssertionError("renewing a session: " + renewed);
       }
-      if (!new Kv(agent).acquire(LOCK, session, "").get()) {
+      if (!new Kv(agent).acquire(folder + "lock", session, "").get()) {
         throw new AssertionError("the lock was lost");
       }
     }
