@@ -54,11 +54,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-statsd</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-auto-join</artifactId>
       <version>${project.version}</version>
@@ -197,23 +192,6 @@
             </goals>
             <configuration>
               <includeClassifiers>linux-x86_64,linux-aarch_64</includeClassifiers>
-              <includes>META-INF/native/*.so</includes>
-              <outputDirectory>${stage}/lib/native</outputDirectory>
-              <overWriteReleases>true</overWriteReleases>
-              <fileMappers>
-                <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
-              </fileMappers>
-            </configuration>
-          </execution>
-          <!-- The StatsD exporter has a Netty of its own, and needs its native library for Unix sockets. -->
-          <execution>
-            <id>dist-native-statsd</id>
-            <phase>package</phase>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeArtifactIds>micrometer-registry-statsd</includeArtifactIds>
               <includes>META-INF/native/*.so</includes>
               <outputDirectory>${stage}/lib/native</outputDirectory>
               <overWriteReleases>true</overWriteReleases>

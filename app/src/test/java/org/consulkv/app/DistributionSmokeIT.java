@@ -51,7 +51,7 @@ class DistributionSmokeIT {
       Pattern.compile(
           """
           org\\.apache\\.ratis\\. | org\\.bouncycastle\\. | com\\.nimbusds\\. | databind\\.ObjectMapper
-          | io\\.micrometer\\.(statsd | registry | shaded)
+          | io\\.micrometer\\.registry
           | org\\.consulkv\\.(
               consensus\\. | interop\\.rpc\\. | runtime\\.(server | bootstrap)\\.
               | cli\\.(kv | acl)\\. | login\\.cli\\. | autojoin\\.(?!AutoJoinExtension)

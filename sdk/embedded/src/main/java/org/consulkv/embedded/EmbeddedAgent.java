@@ -305,18 +305,13 @@ public final class EmbeddedAgent implements AutoCloseable {
     refuse("log_json", config.log().json());
     refuse("log_level", config.log().level() != LogLevel.INFO);
     refuse("enable_syslog", config.log().syslog());
-    requireExporter(config.telemetry().collectors().isEnabled(), "statsd");
-    requireExporter(!config.telemetry().otlp().endpoint().isEmpty(), "otlp");
-    return loaded;
-  }
-
-  /// The exporters are optional dependencies, because frameworks start every Micrometer registry
-  /// that they find on the class path.
-  private static void requireExporter(boolean isSet, String name) {
-    String file = "META-INF/micrometer-registry-" + name + ".properties";
-    if (isSet && EmbeddedAgent.class.getClassLoader().getResource(file) == null) {
-      throw new ConfigException("telemetry needs io.micrometer:micrometer-registry-" + name);
+    // It is an optional dependency, because frameworks start every registry on the class path.
+    String otlp = "META-INF/micrometer-registry-otlp.properties";
+    if (!config.telemetry().otlp().endpoint().isEmpty()
+        && EmbeddedAgent.class.getClassLoader().getResource(otlp) == null) {
+      throw new ConfigException("telemetry needs io.micrometer:micrometer-registry-otlp");
     }
+    return loaded;
   }
 
   private static void refuse(String key, boolean isSet) {

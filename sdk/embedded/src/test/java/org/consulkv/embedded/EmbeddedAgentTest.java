@@ -82,11 +82,6 @@ class EmbeddedAgentTest {
   @Test
   void namesTheLibraryThatACollectorNeeds() {
     assertThatThrownBy(
-            EmbeddedAgent.builder().config("telemetry { statsd_address = \"localhost:8125\" }")
-                ::start)
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("io.micrometer:micrometer-registry-statsd");
-    assertThatThrownBy(
             EmbeddedAgent.builder()
                     .config("telemetry { otlp_endpoint = \"http://localhost/v1/metrics\" }")
                 ::start)

@@ -95,9 +95,9 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     tick.startAfter(INTERVAL);
     export = PeriodicTask.every("metrics_export", timers, EXPORT_INTERVAL, this::export);
     StatsdConfig statsd = config.collectors();
-    addStatsd(statsd.statsd(), "udp", null);
-    addStatsd(statsd.statsite(), "tcp", null);
-    addStatsd(statsd.dogstatsd(), "udp", statsd.dogstatsdTags());
+    addStatsd(statsd.statsd(), false, null);
+    addStatsd(statsd.statsite(), true, null);
+    addStatsd(statsd.dogstatsd(), false, statsd.dogstatsdTags());
     if (!config.otlp().endpoint().isEmpty()) {
       add(OtlpExporter.start(config.otlp(), hostname, this));
     }
@@ -105,12 +105,12 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   /// Records into an application's registry from now on. [#close] leaves it open.
   public void exportTo(MeterRegistry registry) {
-    add(new Exporter(registry, this));
+    add(new RegistryExporter(registry, this));
   }
 
-  private void addStatsd(String address, String protocol, @Nullable List<String> tags) {
+  private void addStatsd(String address, boolean overTcp, @Nullable List<String> tags) {
     if (!address.isEmpty()) {
-      add(StatsdExporter.start(address, protocol, tags, this));
+      add(StatsdExporter.start(address, overTcp, tags, this));
     }
   }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// so the next request makes up for a failed one.
 ///
 /// Threading: thread-safe. The registry sends on its own thread.
-final class OtlpExporter extends Exporter {
+final class OtlpExporter extends RegistryExporter {
   private static final Logger LOG = LoggerFactory.getLogger(OtlpExporter.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_RESPONSE_BYTES = 1 << 16;

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
+import org.consulkv.rpc.LineSender;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.consulkv.testkit.time.VirtualTime;
@@ -83,11 +84,7 @@ class StatsdExporterTest {
     try (AgentMetrics metrics = metrics(new StatsdConfig(address, "", "", List.of()))) {
       awaitConnections(metrics, 1);
       Metrics.Sample sample = metrics.sample(SampleMetric.KVS_APPLY);
-      // Micrometer drops lines while its thread gets no processor time.
       List<String> lines = burst(sample);
-      for (int retry = 0; retry < 5 && !isComplete(lines); retry++) {
-        lines = burst(sample);
-      }
       assertThat(Collections.frequency(lines, "consul.kvs.apply:2|ms"))
           .isEqualTo(StatsdExporter.UNSAMPLED_PER_SECOND);
       assertThat(Collections.frequency(lines, "consul.kvs.apply:2|ms|@0.01")).isBetween(125, 375);
@@ -107,12 +104,6 @@ class StatsdExporterTest {
       lines.addAll(receive(1));
     }
     return lines;
-  }
-
-  private static boolean isComplete(List<String> lines) {
-    return Collections.frequency(lines, "consul.kvs.apply:2|ms")
-            >= StatsdExporter.UNSAMPLED_PER_SECOND
-        && Collections.frequency(lines, "consul.kvs.apply:2|ms|@0.01") >= 125;
   }
 
   @Test
@@ -177,7 +168,7 @@ class StatsdExporterTest {
     return new AgentMetrics(config, "node1", time, time);
   }
 
-  /// Values are lost until the exporter is connected, but a gauge waits. Returns its lines.
+  /// Sends a gauge, and returns its lines.
   @CanIgnoreReturnValue
   private List<String> awaitConnections(Metrics metrics, int exporters) throws IOException {
     metrics.gauge(GaugeMetric.STATE_NODES, () -> 3e10, "dc1");
@@ -201,7 +192,7 @@ class StatsdExporterTest {
     while (lines.size() < atLeast) {
       var packet = new DatagramPacket(new byte[65_536], 65_536);
       collector.receive(packet);
-      assertThat(packet.getLength()).isLessThanOrEqualTo(StatsdExporter.PACKET_BYTES);
+      assertThat(packet.getLength()).isLessThanOrEqualTo(LineSender.PACKET_BYTES);
       new String(packet.getData(), 0, packet.getLength(), UTF_8).lines().forEach(lines::add);
     }
     return lines;
