@@ -30,6 +30,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates git maven
       - uses: actions/checkout@v4
+        with: { fetch-depth: 0 } # the linters check only files that were added after a commit
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v4
         with: { distribution: temurin, java-version: 25 }
