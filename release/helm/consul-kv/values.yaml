@@ -35,7 +35,6 @@ secure:
 
 # Services that register through the servers' Service belong to the cluster, and any server accepts their heartbeats.
 # Without this, each belongs to the server that happened to receive the registration. Client agents are not affected.
-# In a cluster that was installed before release 2.1, it takes effect after `consul operator upgrade finalize`.
 agentless:
   enabled: true
 

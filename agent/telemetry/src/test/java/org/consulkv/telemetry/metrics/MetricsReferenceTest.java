@@ -64,7 +64,7 @@ data omits all but `health.below_threshold`. Do not sum over servers.
 | `warning`, `passing` | the worst status of the checks; `passing` without any |
 
 The checks of a node count for its instances. A sidecar is a service of its own, and a health threshold changes no
-status. Until an upgrade from 2.0 is finalized, starting instances count as critical.
+status.
 
 A check is flapping if its last five changes happened within ten minutes, until it has been steady for ten minutes by
 the server's clock. Checks under maintenance do not count. A key's named checks count for their instance or node.
