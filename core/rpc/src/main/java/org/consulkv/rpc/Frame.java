@@ -37,8 +37,7 @@ final class Frame {
   /// others.
   static final byte STOPPING = 8;
 
-  /// The client of a call has left. Unlike after [#CANCEL], the call is still answered. Release 2.1
-  /// ignores this frame, as every release does with types that it does not know.
+  /// The client of a call has left. Unlike after [#CANCEL], the call is still answered.
   static final byte ABANDON = 9;
 
   /// Maximum content of a stream frame.

@@ -138,15 +138,13 @@ public final class ConsulException extends RuntimeException {
             : status < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
   }
 
-  /// Consul and release 2.1 name no kind. Only this method knows the texts of their errors.
+  /// Consul names no kind. Only this method knows the texts of its errors.
   private static String likelyKind(int status, String body, HttpHeaders headers) {
     String named = headers.firstValue(KIND_HEADER).orElse("");
     if (!named.isEmpty()) {
       return named;
     } else if (status == TOO_MANY_REQUESTS && body.contains("concurrent connections")) {
       return "too-many-connections";
-    } else if (status == 403 && body.contains("no server can check the token")) {
-      return "unverified-token";
     }
     return status == 500 && body.contains("Session TTL '") ? "bad-request" : "";
   }
@@ -210,8 +208,8 @@ public final class ConsulException extends RuntimeException {
   }
 
   /// Whether a write may have been applied, or may still be. If not, it is safe to repeat. This
-  /// covers all agents that the client has tried. Consul and release 2.1 do not report it, so it is
-  /// true for each of their errors with status 500 or above.
+  /// covers all agents that the client has tried. Consul does not report it, so it is true for each
+  /// of its errors with status 500 or above.
   public boolean mayHaveApplied() {
     return mayHaveAppliedHere()
         || Stream.of(getSuppressed())
@@ -270,7 +268,7 @@ public final class ConsulException extends RuntimeException {
 
   /// The agent's name for the cause, such as `no-leader` or `unknown-token`, from the header
   /// `X-Consul-Error-Kind`. Later releases may add names. It is empty if there was no response, and
-  /// for Consul and release 2.1.
+  /// for Consul.
   public String errorKind() {
     return errorKind;
   }

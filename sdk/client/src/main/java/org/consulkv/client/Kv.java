@@ -50,9 +50,8 @@ public final class Kv {
   }
 
   /// Returns a copy whose puts, deletes and transactions store this reason in the [#history]. They
-  /// fail with status 400 and change nothing if it has more than 1,024 bytes, the history is
-  /// disabled, or the upgrade to release 2.1 is not finalized. Consul writes without it. Does not
-  /// block.
+  /// fail with status 400 and change nothing if it has more than 1,024 bytes, or the history is
+  /// disabled. Consul writes without it. Does not block.
   ///
   /// @param message empty for none
   public Kv withMessage(String message) {

@@ -89,7 +89,7 @@ public final class Services {
 
   /// Like [#register(ServiceInstance, Registration.Options)], but the instance belongs to the
   /// cluster and not to an agent. Any agent takes its heartbeats, so the client's address may be a
-  /// load balancer. Its id must be unique in the datacenter. It needs consul-kv 2.1.
+  /// load balancer. Its id must be unique in the datacenter. It needs consul-kv.
   ///
   /// Blocks for the first requests. In an outage, which includes the lack of a leader, it returns
   /// and keeps trying in the background.
@@ -135,7 +135,7 @@ public final class Services {
 
   /// Reports the healthy instances with all these tags before it returns, and then those that are
   /// added, changed or removed, from another thread and also across reconnections. Unlike with
-  /// [#watch], the other instances are not sent again. It needs consul-kv 1.1.
+  /// [#watch], the other instances are not sent again. It needs consul-kv.
   ///
   /// Blocks for the first report. In an outage, the stream [is stale][Watch#isStale], and reports
   /// the missed changes afterwards.

@@ -37,7 +37,6 @@ record ConfigLayout(
 
   /// Returns the locations from the lowest precedence to the highest.
   List<String> locations() {
-    List<String> separators = format == Format.FILES ? List.of("-", separator) : List.of(separator);
     List<String> locations = new ArrayList<>();
     List<String> winners = new ArrayList<>();
     for (String context : contexts) {
@@ -45,37 +44,31 @@ record ConfigLayout(
       endings.forEach(ending -> locations.add(context + ending));
       for (String ending : endings) {
         for (String profile : profiles) {
-          separators.forEach(
-              it -> (profilesWin ? winners : locations).add(context + it + profile + ending));
+          separators()
+              .forEach(
+                  it -> (profilesWin ? winners : locations).add(context + it + profile + ending));
         }
       }
     }
     return Stream.concat(locations.stream(), winners.stream()).distinct().toList();
   }
 
-  /// Returns the [#locations] as release 2.1 had them.
-  List<String> formerLocations() {
-    String formerSeparator = format == Format.FILES ? "-" : separator;
-    return contexts.stream()
-        .flatMap(context ->
-            Stream.concat(
-                Stream.of(context), profiles.stream().map(it -> context + formerSeparator + it)))
-        .flatMap(name -> endings(".yaml", ".yml", ".properties").stream().map(name::concat))
-        .toList();
-  }
-
   /// Returns the prefixes that contain all keys. Their order is part of the name of the saved
-  /// state, so it is the former one.
+  /// state, so it must not change.
   List<String> prefixes() {
-    return Stream.concat(formerLocations().stream(), locations().stream())
-        .map(this::prefixOf)
-        .distinct()
-        .toList();
+    List<String> prefixes = new ArrayList<>();
+    for (String it : separators()) {
+      for (String context : contexts) {
+        prefixes.add(prefixOf(context));
+        profiles.forEach(profile -> prefixes.add(prefixOf(context + it + profile)));
+      }
+    }
+    return prefixes.stream().distinct().toList();
   }
 
   /// Returns the prefix of the most specific context, which is usually the application's own.
   String mainPrefix() {
-    return contexts.get(contexts.size() - 1) + (format == Format.FILES ? "." : "/");
+    return prefixOf(contexts.get(contexts.size() - 1));
   }
 
   private List<String> endings(String... extensions) {
@@ -86,11 +79,11 @@ record ConfigLayout(
     };
   }
 
-  private String prefixOf(String location) {
-    return switch (format) {
-      case KEY_VALUE -> location;
-      case YAML, PROPERTIES -> location.substring(0, location.length() - dataKey.length());
-      case FILES -> location.substring(0, location.lastIndexOf('.') + 1);
-    };
+  private List<String> separators() {
+    return format == Format.FILES ? List.of("-", separator) : List.of(separator);
+  }
+
+  private String prefixOf(String name) {
+    return name + (format == Format.FILES ? "." : "/");
   }
 }

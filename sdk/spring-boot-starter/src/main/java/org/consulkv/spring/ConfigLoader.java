@@ -1,6 +1,5 @@
 package org.consulkv.spring;
 
-import java.util.Set;
 import org.apache.commons.logging.Log;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.ConsulException;
@@ -27,10 +26,6 @@ final class ConfigLoader implements ConfigDataLoader<ConfigImport> {
       return ConfigData.EMPTY;
     }
     var keys = new ImportedKeys(resource, read(resource));
-    Set<String> reordered = keys.reordered();
-    if (!reordered.isEmpty()) {
-      log.warn(ImportedKeys.reorderedWarning(reordered));
-    }
     // As profile-specific sources, they also override files such as application-dev.yml.
     return new ConfigData(
         keys.sources(),

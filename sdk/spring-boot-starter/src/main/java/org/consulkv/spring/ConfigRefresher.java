@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +70,6 @@ final class ConfigRefresher
   private final BeanRefresher beans;
   private final List<ImportedKeys> atStart;
   private final Map<ConfigImport, ImportedKeys> unwatched = new HashMap<>();
-  private final Set<String> reordered = new HashSet<>();
   private volatile List<ImportedKeys> accepted;
   private volatile ConfigStatus.@Nullable Refusal refusal;
   private volatile Runnable onStatus = () -> {};
@@ -100,7 +98,6 @@ final class ConfigRefresher
     atStart.stream()
         .filter(keys -> !keys.resource.isWatched)
         .forEach(keys -> unwatched.put(keys.resource, keys));
-    atStart.forEach(keys -> reordered.addAll(keys.reordered()));
   }
 
   /// Whether the application follows changes, and so has a [#status].
@@ -269,7 +266,6 @@ final class ConfigRefresher
       if (!names.isEmpty()) {
         refusal = null;
         LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
-        warnOfOrder();
       }
     } catch (RuntimeException e) {
       String reason = reason(e);
@@ -344,14 +340,6 @@ final class ConfigRefresher
     return failure instanceof Refused || failure instanceof IllegalArgumentException
         ? String.valueOf(failure.getMessage())
         : ConfigValidator.describe(failure);
-  }
-
-  private void warnOfOrder() {
-    Set<String> names = new TreeSet<>();
-    accepted.forEach(keys -> keys.reordered().stream().filter(reordered::add).forEach(names::add));
-    if (!names.isEmpty()) {
-      LOG.log(System.Logger.Level.WARNING, ImportedKeys.reorderedWarning(names));
-    }
   }
 
   private void save(ImportedKeys keys, String label) {

@@ -3,19 +3,14 @@ package org.consulkv.spring;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.client.KvEntry;
 import org.consulkv.client.KvSnapshot;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
@@ -33,8 +28,8 @@ final class ImportedKeys {
   /// Null if an optional import could not be read.
   final @Nullable KvSnapshot snapshot;
 
-  /// By location, from the lowest precedence to the highest.
-  private final Map<String, List<MapPropertySource>> layers = new LinkedHashMap<>();
+  /// From the lowest precedence to the highest.
+  private final List<MapPropertySource> layers = new ArrayList<>();
 
   /// Parses the entries that belong to the import.
   ///
@@ -51,7 +46,7 @@ final class ImportedKeys {
             new MapPropertySource(
                 location + number + layerSuffix(resource), Collections.unmodifiableMap(values)));
       }
-      layers.put(location, documents);
+      layers.addAll(documents);
     }
   }
 
@@ -66,7 +61,7 @@ final class ImportedKeys {
 
   /// Returns the layers from the lowest precedence to the highest, and then the anchor.
   List<PropertySource<?>> sources() {
-    List<PropertySource<?>> sources = new ArrayList<>(layersOf(layers.keySet().stream()));
+    List<PropertySource<?>> sources = new ArrayList<>(layers);
     sources.add(new Anchor(this));
     return sources;
   }
@@ -85,46 +80,15 @@ final class ImportedKeys {
         .filter(name -> !Objects.equals(own.get(name), others.get(name)));
   }
 
-  /// Returns the names of the properties that had another value in the order of release 2.1.
-  Set<String> reordered() {
-    Map<ConfigurationPropertyName, Object> former = values(resource.layout.formerLocations());
-    return values(resource.layout.locations()).entrySet().stream()
-        .filter(property -> !property.getValue().equals(former.get(property.getKey())))
-        .map(property -> property.getKey().toString())
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  static String reorderedWarning(Set<String> names) {
-    return "some properties would have other values in the order of release 2.1; the starter"
-        + " orders folders and files as Spring Cloud Consul does. Keep each in one of them to end"
-        + " this warning: properties="
-        + names;
-  }
-
-  /// Returns the effective values by their canonical names.
-  private Map<ConfigurationPropertyName, Object> values(List<String> locations) {
-    Map<ConfigurationPropertyName, Object> values = new HashMap<>();
-    for (MapPropertySource layer : layersOf(locations.stream())) {
-      layer
-          .getSource()
-          .forEach((name, value) -> values.put(ConfigurationPropertyName.adapt(name, '.'), value));
-    }
-    return values;
-  }
-
   /// Returns the name of the deciding layer and the value for each property.
   private Map<String, List<Object>> winners() {
     Map<String, List<Object>> winners = new HashMap<>();
-    for (MapPropertySource layer : layersOf(layers.keySet().stream())) {
+    for (MapPropertySource layer : layers) {
       layer
           .getSource()
           .forEach((name, value) -> winners.put(name, List.of(layer.getName(), value)));
     }
     return winners;
-  }
-
-  private List<MapPropertySource> layersOf(Stream<String> locations) {
-    return locations.flatMap(it -> layers.getOrDefault(it, List.of()).stream()).toList();
   }
 
   private static String layerSuffix(ConfigImport resource) {

@@ -85,8 +85,7 @@ public final class GracefulRestart implements AutoCloseable {
     }
   }
 
-  /// A failure is expected while no server is known, and with a leader of release 2.1. The
-  /// announcement then runs out by itself.
+  /// A failure is expected while no server is known. The announcement then runs out by itself.
   private CompletableFuture<Duration> reportReturn() {
     CompletableFuture<Duration> report =
         report(true)
@@ -103,7 +102,7 @@ public final class GracefulRestart implements AutoCloseable {
   }
 
   private CompletableFuture<Void> report(boolean hasReturned) {
-    // It does not wait for a server that can answer, because those of release 2.1 never will.
+    // It does not wait for a server that can answer, because that would delay the stop.
     return operations.execute(
         new ReportRestart(config.node().name(), hasReturned),
         CallOptions.of(token.get()).withoutHolding());

@@ -33,7 +33,7 @@ public record ActivityPage(
     try (Response response = request.send()) {
       if (response.status() == 404) {
         throw new ClientError(
-            "the agent has no activity log; it needs consul-kv 2.1 or later", response.status());
+            "the agent has no activity log; it needs consul-kv", response.status());
       }
       response.expect(200);
       JsonObject page = response.requiredObject();

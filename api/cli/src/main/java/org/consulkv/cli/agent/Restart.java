@@ -50,7 +50,7 @@ public final class Restart extends OneAgentCommand {
     try (Response response = client.put("/v1/agent/restart").send()) {
       if (response.status() == 404) {
         throw new CommandError(
-            "Error restarting: this agent cannot restart gracefully, which needs consul-kv 2.2. "
+            "Error restarting: this agent cannot restart gracefully, which needs consul-kv. "
                 + "Stop it with SIGTERM, and start it again.");
       }
       response.expect(200);

@@ -3,7 +3,7 @@ package org.consulkv.cli.client;
 import java.util.stream.Stream;
 
 /// Guesses the cause of an error response that lacks the header `X-Consul-Error-Kind`: one of
-/// Consul, of release 2.1, or of a proxy. No other class of the command line knows such texts.
+/// Consul or of a proxy. No other class of the command line knows such texts.
 final class ErrorsWithoutKind {
   private ErrorsWithoutKind() {}
 
@@ -46,8 +46,6 @@ final class ErrorsWithoutKind {
       return FailureKind.CONFLICT;
     } else if (text.endsWith("ACL not found")) {
       return FailureKind.UNKNOWN_TOKEN;
-    } else if (says(text, "no server can check the token")) {
-      return FailureKind.UNVERIFIED_TOKEN;
     }
     return text.isEmpty() || says(text, "Permission denied")
         ? FailureKind.FORBIDDEN

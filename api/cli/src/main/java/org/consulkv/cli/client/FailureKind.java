@@ -6,8 +6,7 @@ import org.consulkv.base.text.Ascii;
 /// Why a request has failed, as far as commands distinguish the causes. An agent names the kind in
 /// the header `X-Consul-Error-Kind`, whose values are those of `docs/reference/errors.md`.
 ///
-/// Consul and release 2.1 lack the header. Only [ErrorsWithoutKind] knows the texts of their
-/// errors.
+/// Consul lacks the header. Only [ErrorsWithoutKind] knows the texts of its errors.
 public enum FailureKind {
   BAD_REQUEST,
   FORBIDDEN,
@@ -32,7 +31,7 @@ public enum FailureKind {
   TLS_REQUIRED,
   LOCKED,
   MISDIRECTED,
-  /// An older agent does not know a field of the body.
+  /// Consul does not know a field of the body.
   UNKNOWN_FIELD,
   /// The connection has failed, or timed out.
   NO_RESPONSE,

@@ -124,7 +124,7 @@ public final class Doctor extends ClientCommand {
   private static String advice(ClientError error) {
     int status = error.status();
     if (status == 200 || status == 404) {
-      return "Check that the address is that of an agent of consul-kv 2.0 or later.";
+      return "Check that the address is that of an agent of consul-kv.";
     }
 
     if (error.fault().isTls() || error.kind() == FailureKind.TLS_REQUIRED) {

@@ -21,7 +21,7 @@ record RemovedSubjects(List<JsonObject> named, long omitted) {
     Request request = client.get(PATH);
     request.paramIfGiven("service", service);
     try (Response response = request.send()) {
-      // 404 is Consul or a release before 2.2, and 403 a blocked endpoint.
+      // 404 is Consul, and 403 a blocked endpoint.
       if (response.status() == 404 || response.status() == 403) {
         return new RemovedSubjects(List.of(), 0);
       }
@@ -39,7 +39,7 @@ record RemovedSubjects(List<JsonObject> named, long omitted) {
   static boolean dismiss(Client client, String kind, String name) {
     try (Response response = client.put(PATH + "/dismiss").param(kind, name).send()) {
       if (response.status() == 404) {
-        throw new ClientError("this needs release 2.2 on the agent and on the leader");
+        throw new ClientError("this needs an agent of consul-kv");
       }
       response.expect(200);
       return Boolean.TRUE.equals(response.json());

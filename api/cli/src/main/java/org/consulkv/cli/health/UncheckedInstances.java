@@ -27,10 +27,7 @@ final class UncheckedInstances {
       }
       response.expect(200);
       JsonObject page = response.requiredObject();
-      List<JsonObject> rows = page.objects("Rows");
-      List<String> ids = idsAmong(rows);
-      // Release 2.1 ignores the parameter, so its total is that of all instances.
-      return warning(ids, ids.size() == rows.size() ? page.number("Total") : ids.size());
+      return warning(idsAmong(page.objects("Rows")), page.number("Total"));
     } catch (ClientError e) {
       return List.of("Failed to look for instances without a health check: " + e.text());
     }

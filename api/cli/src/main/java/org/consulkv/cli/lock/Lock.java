@@ -150,7 +150,7 @@ public final class Lock extends ClientCommand {
   @Override
   protected List<String> nextSteps(RequestFailure failed, Client lookups) {
     return agentless.isOn() && failed.isInvalid() && failed.path().equals("/v1/session/create")
-        ? List.of("-agentless needs consul-kv 2.1 or later on all servers.")
+        ? List.of("-agentless needs an agent of consul-kv.")
         : List.of();
   }
 }

@@ -67,7 +67,7 @@ public final class UpgradeStatus extends ClientCommand {
   static JsonObject send(Request request) {
     try (Response response = request.send()) {
       if (response.status() == 404) {
-        throw new ClientError("this command needs an agent of consul-kv 2.1 or later");
+        throw new ClientError("this command needs an agent of consul-kv");
       }
       response.expect(200);
       return response.requiredObject();

@@ -122,7 +122,7 @@ public enum Placement {
 
   private static ClientError unsupported(String outcome) {
     return new ClientError(
-        "the agent does not support -agentless, which needs consul-kv 2.1 or later. "
+        "the agent does not support -agentless, which needs consul-kv. "
             + outcome
             + ". Use another agent, or omit -agentless",
         400);

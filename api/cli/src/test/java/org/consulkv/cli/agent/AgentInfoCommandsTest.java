@@ -53,10 +53,10 @@ class AgentInfoCommandsTest {
   }
 
   @Test
-  void saysHowToRestartAnAgentOfAnEarlierRelease() {
+  void saysHowToRestartAnAgentOfConsul() {
     agent.on("PUT /v1/agent/restart", 404, "");
     assertThat(shell.run("restart")).isEqualTo(1);
-    assertThat(shell.err()).contains("needs consul-kv 2.2", "SIGTERM");
+    assertThat(shell.err()).contains("needs consul-kv", "SIGTERM");
   }
 
   @Test

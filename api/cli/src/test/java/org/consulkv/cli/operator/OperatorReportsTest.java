@@ -66,12 +66,12 @@ class OperatorReportsTest {
   }
 
   @Test
-  void saysThatAnOlderAgentCannotFinalizeAnUpgrade() {
+  void saysThatConsulCannotFinalizeAnUpgrade() {
     agent.on("POST /v1/operator/upgrade/finalize", 404, "");
 
     assertThat(shell.run("operator", "upgrade", "finalize")).isOne();
 
-    assertThat(shell.err()).contains("needs an agent of consul-kv 2.1 or later");
+    assertThat(shell.err()).contains("needs an agent of consul-kv");
   }
 
   @Test

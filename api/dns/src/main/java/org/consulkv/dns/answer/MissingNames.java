@@ -45,7 +45,6 @@ import org.consulkv.server.engine.view.View;
 ///    calls in flight count too, and returns it if the name exists. Without a token, a name that
 ///    was missing before is asked for once in [#MAX_AGE], and a new one is refused. No list can
 ///    have all prepared queries, because the DNS token may execute those that it cannot read.
-///    Servers of release 2.1 have no list of nodes.
 ///
 /// Misses stay frequent for [#FREQUENT_FOR] after the last one above the rate. Names that are
 /// denied without a call count too, so a flood never returns to step 1, where only the limit of

@@ -42,7 +42,8 @@ public final class ErrorHeaders {
     return lines(kind, kind == ErrorKind.INTERNAL ? Effect.UNKNOWN : Effect.NONE);
   }
 
-  static ErrorKind usualKind(int status) {
+  /// The kind of an error that has only a status.
+  public static ErrorKind usualKind(int status) {
     return switch (status) {
       case 403 -> ErrorKind.FORBIDDEN;
       case 404 -> ErrorKind.NOT_FOUND;

@@ -122,17 +122,13 @@ enum EventFormat {
   }
 
   /// The last event of a stream that this agent ends.
-  ///
-  /// @param kind empty if a server of release 2.1 has reported the error
-  byte[] error(int status, Optional<ErrorKind> kind, String message) {
+  byte[] error(int status, ErrorKind kind, String message) {
     return event(
         "error",
         "",
         json -> {
           json.writeNumberField("Status", status);
-          if (kind.isPresent()) {
-            json.writeStringField("Kind", kind.get().text());
-          }
+          json.writeStringField("Kind", kind.text());
           json.writeStringField("Message", message);
         });
   }

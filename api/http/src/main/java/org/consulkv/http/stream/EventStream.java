@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.http.listener.ErrorHeaders;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
@@ -185,7 +186,8 @@ public abstract sealed class EventStream implements PendingResponse
       pollAfter(RETRY_PAUSE.toNanos(), false);
     } else {
       byte[] message = reply.takeBody(HttpLimits.WHOLE_ANSWER_BYTES).orElse(new byte[0]);
-      end(reply.status(), reply.errorKind(), new String(message, UTF_8));
+      ErrorKind kind = reply.errorKind().orElse(ErrorHeaders.usualKind(reply.status()));
+      end(reply.status(), kind, new String(message, UTF_8));
     }
   }
 
@@ -269,10 +271,10 @@ public abstract sealed class EventStream implements PendingResponse
 
   /// Ends the stream with an error.
   final void end(int status, String message) {
-    end(status, Response.of(status).errorKind(), message);
+    end(status, ErrorHeaders.usualKind(status), message);
   }
 
-  private void end(int status, Optional<ErrorKind> kind, String message) {
+  private void end(int status, ErrorKind kind, String message) {
     onClientDisconnected();
     if (output == null) {
       request.send(Response.text(status, message));

@@ -60,7 +60,8 @@ public final class LeaderPresences {
   private static final Duration REPEAT_PAUSE = Duration.ofSeconds(2);
   private static final Duration MAX_LOSS_AGE = Duration.ofHours(1);
 
-  /// The last attempt has no condition, because servers of release 2.1 report an older index.
+  /// The last attempt has no condition: a read misses an opening that the leader has accepted but
+  /// not applied, and a client gives up after a conflict.
   private static final int OPENING_ATTEMPTS = 4;
 
   private static final Set<ErrorKind> TEMPORARY =
@@ -178,8 +179,7 @@ public final class LeaderPresences {
       address = target.address().map(this::readAddress).orElseGet(() -> completedFuture(""));
     }
 
-    /// The request does not wait for it, and works without it: servers of release 2.1 lack the
-    /// operation.
+    /// The request does not wait for it, and works without it.
     private CompletableFuture<String> readAddress(Read<String> read) {
       CallOptions anyServer =
           CallOptions.of(options.token(), QueryOptions.STALE).in(options.datacenter());

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -296,7 +295,7 @@ public final class Presences {
         output.write(
             format.error(
                 ApiErrors.status(error.kind()),
-                Optional.of(error.reportedKind()),
+                error.reportedKind(),
                 String.valueOf(error.getMessage())));
         output.end();
       }

@@ -134,7 +134,7 @@ class DoctorTest extends ExaminedCluster {
         new Case(
             "critical certificate-expires s3 at h:8300: its certificate has expired",
             t -> {
-              t.link().put("ServerError", "TLS handshake failed: x509: certificate has expired");
+              t.link().put("ServerError", "any text").put("ServerFault", "certificate-expired");
               t.peers.getLast().put("Healthy", false).put("SerfStatus", "failed");
             }),
         new Case(
@@ -143,9 +143,6 @@ class DoctorTest extends ExaminedCluster {
         new Case(
             "critical disk-hung s2",
             t -> t.server(1).object("Disk").put("Error", "any text").put("Fault", "hung")),
-        new Case(
-            "critical disk-hung s2",
-            t -> t.server(1).object("Disk").put("Error", "no answer within 4 s")),
         new Case("warning even-voters 4 voters", t -> t.addServer("s4")),
         new Case(
             "warning memory-full s2: the data takes 80 MiB of 100 MiB (80 %)",

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The future of a call that can carry the news that the client on whose behalf it runs has left.
 ///
 /// Unlike a cancellation, this ends nothing: the call is executed and answered as before, and its
-/// handler decides what the news is worth. It is a hint, which an agent of release 2.1 ignores.
+/// handler decides what the news is worth.
 ///
 /// Threading: thread-safe.
 public interface Abandonable {

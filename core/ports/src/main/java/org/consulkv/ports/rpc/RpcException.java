@@ -19,9 +19,9 @@ public final class RpcException extends RuntimeException {
     LOST
   }
 
-  /// A cause of [Reason#UNREACHABLE] that callers react to. Release 2.1 takes a new reason for an
-  /// unknown outcome, so on the wire the phrase at the start of the message is the code. It must
-  /// not change, and only [RpcException#received] reads it.
+  /// A cause of [Reason#UNREACHABLE] that callers react to. The previous release takes a new reason
+  /// for an unknown outcome, so on the wire the phrase at the start of the message is the code. It
+  /// must not change, and only [RpcException#received] reads it.
   public enum Detail {
     /// The method does not exist, or not yet.
     MISSING_METHOD("unknown method: the agent is starting, or runs another release"),

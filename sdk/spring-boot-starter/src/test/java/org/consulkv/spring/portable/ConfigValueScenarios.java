@@ -53,16 +53,13 @@ public abstract class ConfigValueScenarios extends ImportingApplications {
   }
 
   @Test
-  void ordersFoldersAsSpringCloudConsulDoesAndWarnsOfAChangedValue() throws InterruptedException {
+  void ordersFoldersAsSpringCloudConsulDoes() {
     kv.put("config/application,prod/color", "of the profile");
     kv.put("config/shop/color", "of the application");
     try (var inFile = start(PROD);
         var asArgument = start(PROD, "spring.config.import=consul-kv:")) {
       assertEquals("of the profile", property(inFile, "color"));
       assertEquals("of the application", property(asArgument, "color"));
-
-      kv.transaction(put("config/application,prod/size", "1"), put("config/shop/size", "2"));
-      assertContains("properties=[size]", awaitLog("order of release 2.1"));
     }
   }
 

@@ -386,8 +386,7 @@ final class Diagnosis {
     String place = node + ", " + disk.text("Path") + ": ";
     if (!disk.text("Error").isEmpty()) {
       String error = disk.text("Error");
-      String fault = disk.text("Fault"); // release 2.1 sends only the text
-      if (fault.isEmpty() ? error.startsWith("no answer within") : fault.equals("hung")) {
+      if (disk.text("Fault").equals("hung")) {
         report.cause(Problem.DISK_HUNG, place + error);
       } else {
         boolean full = error.contains("No space left") || error.contains("quota exceeded");

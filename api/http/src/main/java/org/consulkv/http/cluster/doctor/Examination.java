@@ -66,7 +66,7 @@ final class Examination {
       String loading) {}
 
   /// @param status 0 if there is no usable response
-  /// @param kind empty for a success, and for an error that a server of release 2.1 has reported
+  /// @param kind empty for a success, and without a usable response
   record Reply(int status, String body, Optional<ErrorKind> kind) {
     /// No usable response.
     static Reply missing(String reason) {
@@ -135,7 +135,7 @@ final class Examination {
   }
 
   /// The request needs no permission, and selects a service so that the response stays small. A
-  /// failure is not reported: either the servers run an older release, or other requests fail too.
+  /// failure is not reported: other requests fail too.
   private void examineOutageTracking() {
     Reply reply = get("/v1/health/outages?service=consul");
     if (reply.status() == 200

@@ -264,7 +264,7 @@ enum Problem {
       "The activity log is off, so a service that is removed while failing is not reported as down",
       """
       Its alerts end when its last instance is removed. Remove activity.enabled = false from all \
-      servers and do a rolling restart, or finalize the upgrade from 2.0.\
+      servers and do a rolling restart.\
       """),
   NOT_PERSISTENT(
       "A server keeps its data only in memory",

@@ -36,15 +36,9 @@ final class Reachability {
       return probe.text("ServerError");
     }
 
-    /// The kind of [#callError]. Only a server of release 2.1 sends the text without it.
+    /// The kind of [#callError].
     String callFault() {
-      String fault = probe.text("ServerFault");
-      if (!fault.isEmpty()) {
-        return fault;
-      } else if (callError().contains("certificate has expired")) {
-        return EXPIRED;
-      }
-      return callError().contains("TLS") ? TLS : "";
+      return probe.text("ServerFault");
     }
 
     boolean connects() {

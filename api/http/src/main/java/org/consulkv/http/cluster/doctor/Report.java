@@ -25,7 +25,7 @@ final class Report {
   private static final Comparator<Evidence> RANK =
       Comparator.comparing(Evidence::symptom).thenComparing(Evidence::severity);
 
-  /// Libraries and older agents put the names of exceptions into their messages.
+  /// Libraries put the names of exceptions into their messages.
   private static final Pattern EXCEPTION =
       Pattern.compile("\\b(?:[a-z0-9]+\\.){1,12}([A-Z][\\w$]*)(?:Exception|Error)\\b");
 
