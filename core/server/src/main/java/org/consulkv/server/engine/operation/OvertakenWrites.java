@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.operation;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -96,21 +97,30 @@ public final class OvertakenWrites {
   public CompletableFuture<?> earlierThan(
       String accessor, List<WriteSubject> subjects, long sentNanos, long nowNanos) {
     boolean isLate = nowNanos - sentNanos >= MIN_AGE_NANOS;
-    return CompletableFuture.allOf(
-        subjects.stream()
-            .flatMap(it -> related(it.isGivenUp() ? running : waiting, accessor, it))
-            .filter(write -> !isLate || write.sentNanos() - sentNanos <= 0)
-            .map(write -> write.end().handle((_, _) -> true))
-            .toArray(CompletableFuture[]::new));
+    List<CompletableFuture<?>> ends = new ArrayList<>();
+    for (WriteSubject subject : subjects) {
+      for (Open write : related(subject.isGivenUp() ? running : waiting, accessor, subject)) {
+        if (!isLate || write.sentNanos() - sentNanos <= 0) {
+          ends.add(write.end().handle((_, _) -> true));
+        }
+      }
+    }
+    return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
   }
 
   /// The writes of a subject, of those that include it, and of those that it includes.
-  private static Stream<Open> related(
+  private static List<Open> related(
       NavigableMap<String, Open> writes, String accessor, WriteSubject subject) {
+    String first = writes.ceilingKey(accessor);
+    if (first == null || !first.startsWith(accessor)) {
+      return List.of(); // the usual case, which allocates nothing
+    }
     String key = accessor + subject.path();
     return Stream.concat(
-        subject.lineage().stream().flatMap(path -> Stream.ofNullable(writes.get(accessor + path))),
-        writes.subMap(key, false, key + Character.MAX_VALUE, false).values().stream());
+            subject.lineage().stream()
+                .flatMap(path -> Stream.ofNullable(writes.get(accessor + path))),
+            writes.subMap(key, false, key + Character.MAX_VALUE, false).values().stream())
+        .toList();
   }
 
   private boolean isOvertaken(String accessor, WriteSubject subject, long sentNanos) {

@@ -129,8 +129,15 @@ public record WriteSubject(String path, boolean isGivenUp) {
   }
 
   /// Those that the leader orders too. A value takes nothing, and most writes set only one.
-  public static List<WriteSubject> withoutValues(List<WriteSubject> all) {
-    return all.stream().filter(it -> !it.path.startsWith("key/")).toList();
+  public static List<WriteSubject> withoutValues(TxnCommand transaction) {
+    List<WriteSubject> all = new ArrayList<>();
+    for (TxnOp part : transaction.operations()) {
+      if (part.writes() && !(part instanceof TxnOp.KvOp op && op.session().isEmpty())) {
+        all.addAll(of(part));
+      }
+    }
+    all.removeIf(it -> it.path.startsWith("key/"));
+    return all;
   }
 
   /// The part of an instance that belongs to one process, which cannot give up that of another.

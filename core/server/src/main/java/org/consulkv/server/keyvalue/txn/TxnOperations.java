@@ -59,7 +59,7 @@ public final class TxnOperations {
 
     @Override
     public List<WriteSubject> subjects() {
-      return WriteSubject.withoutValues(WriteSubject.of(transaction));
+      return WriteSubject.withoutValues(transaction);
     }
 
     /// One such part does not give priority to a bulk write of keys.
