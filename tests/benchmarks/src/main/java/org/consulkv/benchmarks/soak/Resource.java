@@ -27,19 +27,32 @@ enum Resource {
   }
 
   /// The level in one quarter of the samples: their mean, or for the disk, which is a sawtooth
-  /// between truncations of the log, their minimum. Its peaks depend on the size of each storm.
+  /// between truncations of the log, their minimum.
   ///
   /// @param quarter from 1 to 4
   double level(List<Double> samples, int quarter) {
-    DoubleStream values =
-        samples.subList(samples.size() * (quarter - 1) / 4, samples.size() * quarter / 4).stream()
-            .mapToDouble(Double::doubleValue);
+    DoubleStream values = quarters(samples, quarter, quarter);
     return (this == DISK ? values.min() : values.average()).orElseThrow();
   }
 
   /// @param samples at least four, at equal intervals
   boolean isFlat(List<Double> samples) {
-    double before = level(samples, 3);
-    return level(samples, 4) - before <= Math.max(noise, TOLERANCE * before);
+    return isWithin(level(samples, 3), level(samples, 4))
+        && (this != DISK || hasBoundedPeaks(samples));
+  }
+
+  /// A peak depends on the size of its storm, so the highest of all earlier ones is the bound.
+  private boolean hasBoundedPeaks(List<Double> samples) {
+    return isWithin(
+        quarters(samples, 1, 3).max().orElseThrow(), quarters(samples, 4, 4).max().orElseThrow());
+  }
+
+  private boolean isWithin(double before, double after) {
+    return after - before <= Math.max(noise, TOLERANCE * before);
+  }
+
+  private static DoubleStream quarters(List<Double> samples, int first, int last) {
+    return samples.subList(samples.size() * (first - 1) / 4, samples.size() * last / 4).stream()
+        .mapToDouble(Double::doubleValue);
   }
 }

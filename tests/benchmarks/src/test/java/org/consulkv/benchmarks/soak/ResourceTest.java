@@ -19,10 +19,15 @@ class ResourceTest {
   }
 
   @Test
-  void aSawtoothOnTheDiskIsFlatUnlessItsLowPointsRise() {
+  void aSawtoothOnTheDiskIsFlatUnlessItsPeaksOrLowPointsRise() {
     assertThat(Resource.DISK.isFlat(samples(minute -> 10 * (minute % 9)))).isTrue();
-    assertThat(Resource.DISK.isFlat(samples(minute -> minute * (minute % 9)))).isTrue();
-    assertThat(Resource.DISK.isFlat(samples(minute -> minute + 10 * (minute % 9)))).isFalse();
+    assertThat(Resource.DISK.isFlat(samples(minute -> minute * (minute % 9)))).isFalse();
+    assertThat(Resource.DISK.isFlat(samples(minute -> minute % 9 == 8 ? 90 : minute))).isFalse();
+  }
+
+  @Test
+  void aPeakOnTheDiskMayBeAsHighAsThatOfAnyEarlierStorm() {
+    assertThat(Resource.DISK.isFlat(samples(minute -> minute % 30 == 7 ? 90 : 10))).isTrue();
   }
 
   private static List<Double> samples(IntToDoubleFunction ofMinute) {
