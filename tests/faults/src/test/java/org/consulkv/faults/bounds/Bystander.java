@@ -19,8 +19,17 @@ final class Bystander implements AutoCloseable {
   private static final Request WRITE = new Request("PUT", "/v1/kv/bystander", "value");
   private static final Request READ = new Request("GET", "/v1/kv/bystander?raw", "");
 
+  /// Between two calls of [#takeComplaint], it may be refused this often, and once more for each
+  /// [#REQUESTS_PER_REFUSAL] requests.
+  private static final int FREE_REFUSALS = 10;
+
+  private static final int REQUESTS_PER_REFUSAL = 20;
+
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final int port;
+  private int requests;
+  private int refusals;
+  private int allRefusals;
   private Duration slowest = Duration.ZERO;
   private Optional<String> complaint = Optional.empty();
 
@@ -38,9 +47,12 @@ final class Bystander implements AutoCloseable {
   private void measure(Request request, String expected) {
     long startNanos = System.nanoTime();
     Request.Response response = request.send(port, Credentials.TOKEN);
-    // On a starved machine, a server is right to refuse. It must still answer within the limit.
+    requests++;
+    // On a starved machine, a server is right to refuse now and then.
     while (response.text().contains("overloaded")
         && System.nanoTime() - startNanos < TimeLimits.BYSTANDER.toNanos()) {
+      refusals++;
+      allRefusals++;
       LockSupport.parkNanos(PAUSE.toNanos());
       response = request.send(port, Credentials.TOKEN);
     }
@@ -62,11 +74,13 @@ final class Bystander implements AutoCloseable {
   }
 
   /// Waits for the requests in progress, and returns the first wrong or slow response since the
-  /// last call.
+  /// last call, or that too many were refused.
   Optional<String> takeComplaint() {
     return CompletableFuture.supplyAsync(
             () -> {
-              Optional<String> taken = complaint;
+              Optional<String> taken = complaint.or(this::tooManyRefusals);
+              requests = 0;
+              refusals = 0;
               complaint = Optional.empty();
               return taken;
             },
@@ -74,9 +88,17 @@ final class Bystander implements AutoCloseable {
         .join();
   }
 
+  private Optional<String> tooManyRefusals() {
+    return refusals <= FREE_REFUSALS + requests / REQUESTS_PER_REFUSAL
+        ? Optional.empty()
+        : Optional.of(
+            "another client was refused %d times in %d requests".formatted(refusals, requests));
+  }
+
   @Override
   public void close() {
     thread.close();
-    System.out.println("slowest response to another client: " + slowest.toMillis() + " ms");
+    System.out.printf(
+        "slowest response to another client: %d ms; refusals: %d%n", slowest.toMillis(), allRefusals);
   }
 }
