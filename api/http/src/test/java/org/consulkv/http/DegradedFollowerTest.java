@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The follower's store stays empty, so an answer with the key comes from the leader.
 class DegradedFollowerTest {
@@ -71,6 +72,21 @@ class DegradedFollowerTest {
     agents.network.disconnect("leader");
 
     assertThat(get("/v1/kv/a?stale").status()).isEqualTo(404);
+  }
+
+  /// The leader may be back, or still be named, when the headers are written.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10})
+  void reportsNoLeaderWithAReadThatGoesBack(int silentSeconds) throws IOException {
+    agents.following.replica().recordRelayed(Long.MAX_VALUE);
+    agents.log.follow(Duration.ofSeconds(silentSeconds));
+    agents.log.failWith(LogException.Reason.NO_LEADER);
+    agents.network.disconnect("leader");
+
+    RawClient.Answer answer = get("/v1/kv/a?stale");
+
+    assertThat(answer.status()).isEqualTo(404);
+    assertThat(answer.header("X-Consul-Knownleader")).isEqualTo("false");
   }
 
   @Test

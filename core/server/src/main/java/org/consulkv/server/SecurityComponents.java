@@ -9,6 +9,7 @@ import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.security.acl.AclMaintenance;
 import org.consulkv.server.security.acl.AclReplicator;
 import org.consulkv.server.security.acl.AclResolver;
+import org.consulkv.server.security.acl.PermissionChanges;
 import org.consulkv.server.security.acl.TokenWrites.BootstrapReservation;
 import org.consulkv.state.store.Store;
 
@@ -40,6 +41,7 @@ final class SecurityComponents {
     Capabilities capabilities = engine.capabilities;
     capabilities
         .provide(AclResolver.class, resolver)
+        .provide(PermissionChanges.class, PermissionChanges.start(store::snapshot, clock))
         .provide(Replication.class, replication)
         .provide(AclReplicator.class, replicator)
         .provide(BootstrapReservation.class, new BootstrapReservation());

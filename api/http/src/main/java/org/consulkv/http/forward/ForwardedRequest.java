@@ -18,7 +18,7 @@ import org.consulkv.server.engine.log.WriteAttempt;
 /// @param bodyLength length of the body that the client sent
 /// @param origin the agent and client that it came from, and how often it was forwarded
 /// @param timeLeft how long the sender waits for the response; zero if it does not say
-/// @param age how long a write has been on its way
+/// @param age how long a write or a blocking query has been on its way
 public record ForwardedRequest(
     String method,
     String target,

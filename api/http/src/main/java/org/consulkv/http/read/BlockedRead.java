@@ -70,9 +70,13 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
 
   @Override
   public void waiting(ParkedQuery started) {
+    boolean isOutdated = request != null && reading.hasMissedPermissions(request, options.index());
     request = null;
     wait = started;
     exchange.setPending(this);
+    if (isOutdated) {
+      started.expire();
+    }
   }
 
   @Override

@@ -29,6 +29,7 @@ import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.view.ResultSubject;
 import org.consulkv.server.engine.view.ViewRead;
+import org.consulkv.server.security.acl.PermissionChanges;
 import org.consulkv.state.Indexed;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class ReadHandler {
   private static final int COMPILED_BYTES = 16;
 
   private final Supplier<ReplicaStatus.Contact> contact;
+  private final Optional<PermissionChanges> permissions;
   private final WaitTimes times;
   private final Function<Duration, Optional<Duration>> serverLimit;
   private final Counter queries;
@@ -53,9 +55,11 @@ public final class ReadHandler {
       new CachedReadHistory(() -> HeapShare.RESPONSES.bytes() / 8);
 
   /// @param contact reports when this agent last heard from the leader
+  /// @param permissions empty on a client agent
   /// @param serverLimit the time after which servers end a query that requests a given wait
   public ReadHandler(
       Supplier<ReplicaStatus.Contact> contact,
+      Optional<PermissionChanges> permissions,
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,
@@ -65,6 +69,7 @@ public final class ReadHandler {
     this.views = views;
     this.serverLimit = serverLimit;
     this.contact = contact;
+    this.permissions = permissions;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
   }
@@ -159,7 +164,7 @@ public final class ReadHandler {
     Admitted admitted = request.admitted();
     request.follow(
         request.api().gateway().run(admitted, read, options.query(queryBytes(request))),
-        found -> then.accept(found.value().value(), options.answered(found.freshness())));
+        found -> then.accept(found.value().value(), answered(options, found.freshness())));
   }
 
   /// As [#read], for an action that is a query.
@@ -176,7 +181,19 @@ public final class ReadHandler {
     Admitted admitted = request.admitted();
     request.follow(
         request.api().gateway().run(admitted, action, options.query(0)),
-        result -> then.accept(result.value(), options.answered(result.freshness())));
+        result -> then.accept(result.value(), answered(options, result.freshness())));
+  }
+
+  /// The options as the headers of a read that has not waited report them.
+  private ReadOptions answered(ReadOptions options, Freshness freshness) {
+    ReadOptions answered = options.answered(freshness);
+    return freshness.lacksLeader() ? answered.reporting(contact.get().withoutLeader()) : answered;
+  }
+
+  /// Whether the permissions of a blocking query have changed on its way to this server's wait.
+  boolean hasMissedPermissions(ApiRequest request, long index) {
+    return permissions.isPresent()
+        && permissions.get().haveChanged(request.admitted().caller(), index, request.age());
   }
 
   /// These parameters are applied before the permissions.
@@ -263,7 +280,7 @@ public final class ReadHandler {
             head(
                 request.reply(found.status()),
                 request.route(),
-                options.answered(freshness),
+                answered(options, freshness),
                 result,
                 found.isFiltered() && request.hasToken());
         request.send(found.addTo(reply, request.exchange().allocator()));

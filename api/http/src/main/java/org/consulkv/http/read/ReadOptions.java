@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param cached the value of the header `X-Cache`
 /// @param maxLeaderless for how long there may have been no leader if the current state is returned
 ///   without one; negative if it must not be
-/// @param ofView how recent the view is that has answered; null if the state of this server has
+/// @param ofView how recent the answer is; null if the present contact of this server says that
 public record ReadOptions(
     Consistency consistency,
     Optional<Duration> maxStale,
@@ -157,10 +157,15 @@ public record ReadOptions(
     return new ReadOptions(consistency, maxStale, index, maxWait, streams, cached, limit, ofView);
   }
 
+  ReadOptions reporting(ReplicaStatus.Contact contact) {
+    return new ReadOptions(
+        consistency, maxStale, index, maxWait, streams, cached, maxLeaderless, contact);
+  }
+
   /// The options as the headers of a response report them.
   ReadOptions answered(Freshness freshness) {
     return switch (freshness) {
-      case STALE -> this;
+      case STALE, BEHIND -> this;
       case CURRENT ->
           consistency != Consistency.STALE
               ? this

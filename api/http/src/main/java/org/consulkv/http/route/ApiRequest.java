@@ -320,7 +320,7 @@ public final class ApiRequest implements Admission {
 
   @Override
   public Duration age() {
-    return isWrite() ? arrival.age() : Duration.ZERO;
+    return isWrite() || query.has("index") ? arrival.age() : Duration.ZERO;
   }
 
   @Override

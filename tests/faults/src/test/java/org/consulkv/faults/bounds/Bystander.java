@@ -99,6 +99,7 @@ final class Bystander implements AutoCloseable {
   public void close() {
     thread.close();
     System.out.printf(
-        "slowest response to another client: %d ms; refusals: %d%n", slowest.toMillis(), allRefusals);
+        "slowest response to another client: %d ms; refusals: %d%n",
+        slowest.toMillis(), allRefusals);
   }
 }

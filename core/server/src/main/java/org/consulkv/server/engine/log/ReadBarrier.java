@@ -116,7 +116,7 @@ public final class ReadBarrier implements ReplicaStatus {
         return CompletableFuture.completedFuture(Freshness.LEADERLESS);
       }
       if (isStale) {
-        return STALE;
+        return isBehind ? CompletableFuture.completedFuture(fromOlderState(options)) : STALE;
       }
     }
     CompletableFuture<Void> confirmed =
@@ -134,11 +134,16 @@ public final class ReadBarrier implements ReplicaStatus {
           return Freshness.LEADERLESS;
         }
         if (isStale && !mustCatchUp) {
-          return Freshness.STALE;
+          return fromOlderState(options);
         }
       }
       throw LogErrors.translate(failure);
     });
+  }
+
+  /// A blocking query does not go back, and may be answered long after the leader has returned.
+  private static Freshness fromOlderState(QueryOptions options) {
+    return options.blocks() ? Freshness.STALE : Freshness.BEHIND;
   }
 
   private CompletableFuture<Void> barrierUnlessLeaderless(CallerId caller) {

@@ -63,6 +63,11 @@ public interface ReplicaStatus {
       return last.compareTo(MAX_ELECTION) > 0;
     }
 
+    /// The values for an answer that [lacks a leader][Freshness#lacksLeader].
+    public Contact withoutLeader() {
+      return new Contact(false, last);
+    }
+
     /// Whether the values are those of a leader, which most responses have.
     public boolean isCurrent() {
       return knownLeader && last.isZero();

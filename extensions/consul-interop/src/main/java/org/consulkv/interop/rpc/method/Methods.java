@@ -146,6 +146,10 @@ final class Methods {
 
   /// The values that the reply to a query reports.
   ReplicaStatus.Contact contact(Freshness freshness) {
-    return freshness == Freshness.CURRENT ? Answer.CURRENT : server.replica().contact();
+    return switch (freshness) {
+      case CURRENT -> Answer.CURRENT;
+      case STALE -> server.replica().contact();
+      case BEHIND, LEADERLESS -> server.replica().contact().withoutLeader();
+    };
   }
 }
