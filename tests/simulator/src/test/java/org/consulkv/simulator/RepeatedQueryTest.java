@@ -83,7 +83,8 @@ class RepeatedQueryTest {
             .json()
             .path("ID")
             .asText();
-    String token = "{\"SecretID\": \"%s\", \"Policies\": [{\"Name\": \"shown\"}]}".formatted(SECRET);
+    String token =
+        "{\"SecretID\": \"%s\", \"Policies\": [{\"Name\": \"shown\"}]}".formatted(SECRET);
     manage(operator, Request.put("/v1/acl/token", token));
     permit(operator, "shown/");
     operator.sleep(ofSeconds(10));
@@ -94,7 +95,8 @@ class RepeatedQueryTest {
     String body =
         """
         {"Name": "shown", "Rules": "key_prefix \\"%s\\" { policy = \\"read\\" }"}\
-        """.formatted(prefix);
+        """
+            .formatted(prefix);
     manage(operator, Request.put("/v1/acl/policy/" + policy, body));
   }
 

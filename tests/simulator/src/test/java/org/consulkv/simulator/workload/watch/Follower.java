@@ -93,7 +93,7 @@ abstract class Follower {
 
   /// Whether the open request must have brought this state.
   ///
-  /// @param openedState the latest one when that request was sent, or repeated by its agent
+  /// @param openedState the latest one when that request was sent
   boolean isOverdue(long state, long openedState) {
     return isBehind(state);
   }
@@ -104,10 +104,8 @@ abstract class Follower {
       call.close(); // as the keep-alive of TCP does when a host is back after a power failure
     } else if (call != null && horizon.isPresent() && openedNanos <= horizon.getAsLong()) {
       long due = states.latestAt(horizon.getAsLong());
-      long retriedNanos = Math.max(openedNanos, contact.lastRetryNanos(agent, horizon.getAsLong()));
       check(
-          !isOverdue(due, states.latestAt(openedNanos))
-              || !isOverdue(due, states.latestAt(retriedNanos)),
+          !isOverdue(due, states.latestAt(openedNanos)),
           "still waits, although state " + due + " is overdue");
       if (contact.isImpaired()) {
         caller.world().reached(WatchSituation.WAIT_JUDGED_DURING_A_FAULT);
@@ -130,11 +128,6 @@ abstract class Follower {
   /// The earliest state from which the agent may answer now.
   final long dueState() {
     return states.latestAt(contact.horizonNanos(agent).orElse(0));
-  }
-
-  /// Whether the last request may have been answered for lack of a leader.
-  final boolean mayHaveLackedLeader() {
-    return contact.mayHaveLackedLeader(openedNanos);
   }
 
   final Node agent() {

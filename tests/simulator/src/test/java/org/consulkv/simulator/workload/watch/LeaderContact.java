@@ -36,9 +36,6 @@ final class LeaderContact {
   /// For periodic timers, the messages themselves, and the retransmissions of TCP.
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
-  /// A server with this silence may count as having no leader before the next sample.
-  private static final Duration NEARLY_LEADERLESS = DETECTION.minus(SAMPLING);
-
   private final SimulatedCluster cluster;
   private final Network network;
   private List<Object> lastConditions = List.of();
@@ -48,7 +45,6 @@ final class LeaderContact {
 
   private long lastCommitted;
   private long stableSinceNanos;
-  private long leaderlessUntilNanos;
   private long losingRepliesUntilNanos;
 
   LeaderContact(Caller operator) {
@@ -63,9 +59,6 @@ final class LeaderContact {
       stableSinceNanos = cluster.world().nowNanos();
     }
     lastConditions = conditions;
-    if (anyServerIsNearlyLeaderless()) {
-      leaderlessUntilNanos = cluster.world().nowNanos() + SAMPLING.toNanos();
-    }
     if (losesReplies()) {
       losingRepliesUntilNanos = cluster.world().nowNanos() + SAMPLING.toNanos();
     }
@@ -89,19 +82,6 @@ final class LeaderContact {
       cluster.nodes().forEach(other -> all.add(network.reaches(node.host(), other.host())));
     }
     return all;
-  }
-
-  private boolean anyServerIsNearlyLeaderless() {
-    return cluster.servers().stream()
-        .flatMap(node -> node.server().stream())
-        .anyMatch(server -> server.replica().contact().last().compareTo(NEARLY_LEADERLESS) >= 0);
-  }
-
-  /// Whether a server may have given up on the leader for a request that was sent at this time: one
-  /// has been without a leader since, or the request has waited as long as that takes.
-  boolean mayHaveLackedLeader(long sentNanos) {
-    return sentNanos <= leaderlessUntilNanos
-        || cluster.world().nowNanos() - sentNanos >= DETECTION.toNanos();
   }
 
   /// Whether the reply to a call may have been lost within this time.
@@ -171,13 +151,6 @@ final class LeaderContact {
             || !conditions().equals(lastConditions)
         ? OptionalLong.empty()
         : OptionalLong.of(nowNanos - bound.toNanos());
-  }
-
-  /// Returns the latest time up to a [horizon][#horizonNanos] at which this agent may have repeated
-  /// a request because of a fault.
-  long lastRetryNanos(Node agent, long horizonNanos) {
-    return Math.min(
-        horizonNanos, stableSinceNanos + bounds.getOrDefault(agent, Duration.ZERO).toNanos());
   }
 
   /// Whether any agent is down, paused or cut off from another one.

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// - For a default or consistent read, the latest applied state when the request was sent.
 /// - The state that is due at the agent, by [LeaderContact].
 /// - The state of the previous result from the same run of the agent, unless the data was restored.
-///   Only a read that does not block may go back, and only for lack of a leader
-///   (`docs/guides/failover.md`). Its headers may not show that, because the leader can return
-///   between the decision and the response.
+///   Only a read that does not block may go back, and only if it reports that there is no leader
+///   (`docs/reference/failover.md`).
 ///
 /// A leader denies a request without the read barrier, so that a caller without permission cannot
 /// make it contact a majority. Status 403 may therefore also come from the state of any leader,
@@ -148,7 +147,7 @@ final class Watcher extends Follower {
       caller.world().reached(WatchSituation.BLOCKING_QUERY_ENDED_BY_RESTORE);
     }
     Content result = reply.isOk() ? query.parse(reply.json()) : Content.of(Map.of());
-    judge(result, reply.index(), !blocks && (isLeaderless || mayHaveLackedLeader()));
+    judge(result, reply.index(), isLeaderless && !blocks);
     index = reply.index() < index ? 0 : reply.index();
     return true;
   }
