@@ -158,7 +158,7 @@ class NewerAgentsTest {
 
     assertThat(local.synchronize()).isEmpty();
     assertThat(server.agent.server().orElseThrow().store().snapshot().version())
-        .isEqualTo(StateVersion.FIRST);
+        .isEqualTo(StateVersion.OF_PREVIOUS_RELEASE);
   }
 
   @ParameterizedTest

@@ -165,7 +165,7 @@ class NewerSidecarsTest {
         'Config':{'protocol':'http'},'Upstreams':[{'DestinationType':'service','DestinationName':'db',
          'DestinationNamespace':'default','DestinationPartition':'default','LocalBindPort':9191,'Config':{'protocol':'http'}}]
         """);
-    assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.FIRST);
+    assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.OF_PREVIOUS_RELEASE);
 
     String domain = agent.call("ConnectCA.Roots", "{}").path("TrustDomain").asText();
     assertThat(
@@ -330,7 +330,6 @@ class NewerSidecarsTest {
             .<ObjectNode>deepCopy()
             .retain("MutualTLSMode", "AccessLogs", "EnvoyExtensions")
             .toString();
-    assertThat(server.answer("POST", "/v1/operator/upgrade/finalize", "")).contains("StateVersion");
     synchronize(agent, merged.substring(1, merged.length() - 1));
 
     for (JsonNode proxy :
@@ -351,20 +350,6 @@ class NewerSidecarsTest {
                 .path("Nodes"))
         .hasSize(1);
     assertThat(agent(12).error(RESOLVE, "{'Name':'web'}")).contains("EnvoyExtensions");
-  }
-
-  @Test
-  void refusesEnvoySettingsInATransactionUntilTheUpgradeIsFinalized() {
-    String transaction =
-        """
-        [{"Service":{"Verb":"set","Node":"n","Service":{"Kind":"connect-proxy","Service":"p","Port":1,
-          "Proxy":{"DestinationServiceName":"web","MutualTLSMode":"strict"}}}}]
-        """;
-
-    assertThat(server.put("/v1/txn", transaction))
-        .startsWith("400")
-        .contains("consul operator upgrade finalize");
-    assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.FIRST);
   }
 
   @Test

@@ -183,7 +183,7 @@ final class TestAgent implements AutoCloseable {
     }
   }
 
-  /// Gives the state of an idle, single server the first version, as after an upgrade from 1.0.
+  /// Gives the state of an idle, single server the version of the previous release.
   void lowerStateVersion() {
     Store store = agent.server().orElseThrow().store();
     agent.synced().join();
@@ -194,7 +194,7 @@ final class TestAgent implements AutoCloseable {
           try {
             var writer =
                 new StateImage.Writer(
-                    image, StateVersion.FIRST, state.index(), state.restoreIndex());
+                    image, StateVersion.OF_PREVIOUS_RELEASE, state.index(), state.restoreIndex());
             for (Table<?> table : state.schema().tables()) {
               writer.copy(state, table);
             }

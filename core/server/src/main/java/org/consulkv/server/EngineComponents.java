@@ -24,6 +24,7 @@ import org.consulkv.server.engine.log.CommandStamper;
 import org.consulkv.server.engine.log.IndexJump;
 import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.operation.Engine;
@@ -87,7 +88,7 @@ final class EngineComponents implements AutoCloseable {
     jump = new IndexJump(clock, context.cluster());
     upgrade =
         new StateUpgrade(
-            log, store::snapshot, context.pool(), context.calls(), jump, leaderWait::leaderReady);
+            log, store::snapshot, context.pool(), context.calls(), jump, new Replication(config.datacenter(), context.primaryDatacenter()), timers, leaderWait::leaderReady);
     stamper = new CommandStamper(store::snapshot, clock, dependencies.random(), config.limits());
     store.observeClock(dependencies.unlessLoading(stamper::observe));
     var queue =

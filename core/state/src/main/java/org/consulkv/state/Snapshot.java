@@ -84,9 +84,15 @@ public final class Snapshot extends StateView {
     return index == FIRST_INDEX;
   }
 
-  /// Whether this is the state of a new cluster whose first leader may still raise its version.
+  /// Whether a leader must raise the version before this state serves: it is that of a new cluster,
+  /// or an old release has stored it.
   public boolean awaitsVersion() {
-    return isNew() && version == StateVersion.FIRST;
+    return version < StateVersion.OF_PREVIOUS_RELEASE;
+  }
+
+  /// Whether a secondary datacenter with this state has recorded which replicas are complete.
+  public boolean hasReplicationMarkers() {
+    return version >= StateVersion.REPLICATION_MARKERS;
   }
 
   @Override

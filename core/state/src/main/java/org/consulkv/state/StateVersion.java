@@ -91,7 +91,8 @@ public final class StateVersion {
   public static final int ACCESS_INDEXES = 5;
 
   /// The latest version of the previous minor release, which is the oldest that can run in one
-  /// cluster with this one. It is assumed for a server that has not announced its own.
+  /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
+  /// versions only load: their logs are replayed, and the leader raises them to this one.
   public static final int OF_PREVIOUS_RELEASE = 4;
 
   private StateVersion() {}

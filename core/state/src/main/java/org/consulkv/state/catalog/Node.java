@@ -31,6 +31,10 @@ public record Node(
     locality = Objects.equals(locality, Locality.NONE) ? Locality.NONE : locality;
   }
 
+  public Node withId(String newId, String newName) {
+    return new Node(newId, newName, address, datacenter, taggedAddresses, meta, locality, createIndex, modifyIndex);
+  }
+
   public Node withAddress(String other) {
     return new Node(
         id, name, other, datacenter, taggedAddresses, meta, locality, createIndex, modifyIndex);

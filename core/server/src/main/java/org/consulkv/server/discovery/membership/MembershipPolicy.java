@@ -111,14 +111,6 @@ final class MembershipPolicy {
       }
     });
     addresses.keySet().retainAll(byName.keySet());
-    AgentlessNode.conflictingNode(view)
-        .filter(node -> AgentlessNode.isReserved(view, node.name()))
-        .ifPresent(node -> {
-          LOG.atWarn()
-              .addKeyValue("node", node.name())
-              .log("removing a node and its services, because its name is reserved");
-          changes.addAll(MemberRegistration.gone(node));
-        });
     return changes;
   }
 
@@ -167,7 +159,7 @@ final class MembershipPolicy {
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     for (ClusterMember member : members) {
       if (FoldedName.problem("node_name", member.name()).isPresent()
-          || AgentlessNode.isReserved(view, member.name())) {
+          || AgentlessNode.hasName(member.name())) {
         continue; // our agents do not start with such a name
       }
       byName.merge(

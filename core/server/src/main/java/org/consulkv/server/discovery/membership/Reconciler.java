@@ -122,6 +122,14 @@ public final class Reconciler {
   }
 
   private CompletableFuture<Duration> reconcile(Round round) {
+    CompletableFuture<?> renamed = ReservedNodeRename.run(snapshots.get(), writes);
+    return renamed
+        .handle((_, _) -> true)
+        .thenCompose(_ -> reconcileMembers(round))
+        .thenCombine(renamed, (period, _) -> period);
+  }
+
+  private CompletableFuture<Duration> reconcileMembers(Round round) {
     Runnable ended = observer.started(Operation.RECONCILE);
     List<CatalogCommand> changes;
     Duration rest;

@@ -44,7 +44,8 @@ import org.consulkv.state.store.Store;
 ///   acknowledged before the barrier was requested. That result comes only from a successful
 ///   [ReplicatedLog#tryReadBarrier], which completes after those writes were applied here. A
 ///   snapshot from before the barrier has no such guarantee.
-/// - In a new cluster, that result also waits until [StateUpgrade] has set the state version.
+/// - That result also waits until [StateUpgrade] has raised the version of a new or old state. Until
+///   then, a follower treats an old state as not loaded.
 /// - A weaker result is returned only if the [QueryOptions] permit it. A stale query whose limit of
 ///   age or minimum index is not met is treated as a default one.
 /// - A stale query does not go back in time. If its sender has seen a later state through another
@@ -263,7 +264,8 @@ public final class ReadBarrier implements ReplicaStatus {
   /// Whether the state has been loaded or fetched. A leader's state always counts, even if it is
   /// empty, as in a new cluster.
   private boolean hasState() {
-    return log.health().startup().hasState() || log.leads();
+    Snapshot state = store.snapshot();
+    return (log.health().startup().hasState() && (!state.awaitsVersion() || state.isNew())) || log.leads();
   }
 
   @Override

@@ -2,9 +2,9 @@ package org.consulkv.server.engine.log;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue;
@@ -17,9 +17,6 @@ import org.consulkv.state.radix.WatchSet;
 /// A replicator records the end of that round in the replicated state, as a hidden configuration
 /// entry, the _marker_. So all servers agree, also after a restart and while the primary datacenter
 /// is down. The marker names the primary datacenter, and does not count for another one.
-///
-/// Servers of release 2.0 write no marker, and their leader deletes those that exist. So the data
-/// of a datacenter that was upgraded counts as complete until the upgrade is finalized.
 ///
 /// Threading: thread-safe.
 public final class Replication {
@@ -52,8 +49,7 @@ public final class Replication {
 
   /// Whether reads may use this data of the state.
   public boolean isComplete(Data data, Snapshot state) {
-    boolean predatesMarkers = !state.isNew() && state.version() < StateVersion.REPLICATION_MARKERS;
-    return predatesMarkers || missingMarkers(data, state).isEmpty();
+    return missingMarkers(data, state).isEmpty();
   }
 
   /// @throws ApiException unless the data [is complete][#isComplete]
@@ -68,6 +64,13 @@ public final class Replication {
               + primary
               + " yet; check the WAN pool and acl.tokens.replication");
     }
+  }
+
+  /// The markers that a stored state lacks only because its version had none.
+  List<ConfigEntry> impliedMarkers(Snapshot stored) {
+    return stored.hasReplicationMarkers()
+        ? List.of()
+        : Stream.of(Data.values()).flatMap(data -> missingMarkers(data, stored).stream()).toList();
   }
 
   /// The entries that a replicator must write once it has copied all of the data; none if they

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -25,7 +27,8 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
-import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.configentry.ConfigCommand;
+import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ import org.slf4j.LoggerFactory;
 /// The decision waits for [#start]. Until then the state of a new leader may be empty only because
 /// it is still being replayed, and an upgraded cluster would be taken for a new one.
 ///
+/// **A state of an old release** gets [StateVersion#OF_PREVIOUS_RELEASE] in the same way. That needs
+/// only a majority: no server is asked, and no data prevents it.
+///
 /// **Any other cluster** keeps its version until an operator finalizes the upgrade, which calls
 /// [#raise]. This prevents a downgrade, so each server is asked, and one that does not answer
 /// counts as old. Until then, [#require] refuses the commands and snapshots of later versions.
@@ -61,6 +67,8 @@ public final class StateUpgrade {
   private final ClusterMembers pool;
   private final ServerClient calls;
   private final IndexJump jump;
+  private final Replication replication;
+  private final PeriodicTask firstCommand;
   private final Runnable initialized;
 
   /// Whether this server has led, and needs no jump any more. Only a restart recovers a cluster.
@@ -106,13 +114,18 @@ public final class StateUpgrade {
       ClusterMembers pool,
       ServerClient calls,
       IndexJump jump,
+      Replication replication,
+      Timers timers,
       Runnable initialized) {
     this.log = log;
     this.state = state;
     this.pool = pool;
     this.calls = calls;
     this.jump = jump;
+    this.replication = replication;
     this.initialized = initialized;
+    firstCommand =
+        new PeriodicTask("first_command", timers, Backoff.EVERY_SECOND, _ -> initialize().thenApply(_ -> PeriodicTask.UNTIL_WOKEN));
   }
 
   /// Starts when this server has become the leader, and has applied all earlier entries.
@@ -124,19 +137,22 @@ public final class StateUpgrade {
       leads = true;
     }
     if (needsFirstCommand()) {
-      var _ = initialize(); // the next command repeats it after a failure
+      firstCommand.start();
     }
   }
 
   private boolean needsFirstCommand() {
     Snapshot present = state.get();
-    return present.isNew() || (!isPastRecovery && jump.isDueAfterRecovery(present));
+    return present.awaitsVersion() || (!isPastRecovery && jump.isDueAfterRecovery(present));
   }
 
   private CompletableFuture<Void> proposeFirstCommand() {
     Snapshot present = state.get();
     if (present.isNew()) {
       return proposeVersion(announcedVersion()).thenRun(() -> {});
+    }
+    if (present.awaitsVersion()) {
+      return raiseOldState(present);
     }
     if (isPastRecovery) {
       return CompletableFuture.completedFuture(null);
@@ -149,13 +165,32 @@ public final class StateUpgrade {
         });
   }
 
-  /// Stops when another server leads.
-  public synchronized void stop() {
-    leads = false;
-    initial = null;
+  /// The markers come first, so that the next leader repeats whatever this one has not finished.
+  private CompletableFuture<Void> raiseOldState(Snapshot old) {
+    List<ConfigEntry> markers = replication.impliedMarkers(old);
+    CompletableFuture<?> marked =
+        markers.isEmpty()
+            ? CompletableFuture.completedFuture(null)
+            : log.propose(CommandCodec.automatic(CommandCodec.encode(new ConfigCommand.Replicate(markers, List.of()))));
+    return marked
+        .thenCompose(_ -> proposeVersion(StateVersion.OF_PREVIOUS_RELEASE))
+        .thenRun(() ->
+            LOG.atInfo()
+                .addKeyValue("previous_version", old.version())
+                .addKeyValue("version", StateVersion.OF_PREVIOUS_RELEASE)
+                .log("raised the state version of an old release"));
   }
 
-  /// As [ReplicatedLog#propose]. In a new or recovered cluster, the command follows the first one.
+  /// Stops when another server leads.
+  public void stop() {
+    firstCommand.stop();
+    synchronized (this) {
+      leads = false;
+      initial = null;
+    }
+  }
+
+  /// As [ReplicatedLog#propose]. The command follows the first one, if that is needed.
   public CompletableFuture<Outcome> propose(Bytes command) {
     return needsFirstCommand()
         ? initialize().thenCompose(_ -> log.propose(command))
@@ -191,9 +226,9 @@ public final class StateUpgrade {
     return attempt;
   }
 
-  /// The error for a request to a new cluster that has no version yet. It can be retried.
+  /// The error for a request to a state that awaits its version. It can be retried.
   static LogException notInitialized() {
-    return new LogException(LogException.Reason.NO_LEADER, "the new cluster is starting");
+    return new LogException(LogException.Reason.NO_LEADER, "the cluster is starting");
   }
 
   /// The latest version that all servers have announced.
@@ -211,7 +246,7 @@ public final class StateUpgrade {
         version = Math.min(version, announced);
       }
     }
-    return version;
+    return Math.max(version, StateVersion.OF_PREVIOUS_RELEASE);
   }
 
   /// Whether the command needs a later version than the state has.
@@ -225,7 +260,7 @@ public final class StateUpgrade {
     if (version <= state.get().version()) {
       return CompletableFuture.completedFuture(null);
     }
-    return (state.get().isNew() ? initialize() : log.readBarrier())
+    return (state.get().awaitsVersion() ? initialize() : log.readBarrier())
         .thenRun(() -> {
           int current = state.get().version();
           if (current < version) {
@@ -245,16 +280,13 @@ public final class StateUpgrade {
             + ". When all servers are upgraded, run \"consul operator upgrade finalize\"");
   }
 
-  /// Raises the version. Fails with [ErrorKind#CONFLICT] if a server or the data prevents that, and
+  /// Raises the version. Fails with [ErrorKind#CONFLICT] if a server prevents that, and
   /// otherwise with [ErrorKind#NO_LEADER] on a follower.
   ///
   /// @param servers the result of [#askServers]
   public CompletableFuture<Void> raise(int version, List<Support> servers) {
     List<String> obstacles =
-        Stream.concat(
-                servers.stream().flatMap(it -> it.obstacle(version).stream()),
-                obstacleInState(version).stream())
-            .toList();
+        servers.stream().flatMap(it -> it.obstacle(version).stream()).toList();
     if (!obstacles.isEmpty()) {
       return CompletableFuture.failedFuture(
           new ApiException(
@@ -266,17 +298,6 @@ public final class StateUpgrade {
             LOG.atInfo()
                 .addKeyValue("version", version)
                 .log("raised the state version, servers of older releases can no longer join"));
-  }
-
-  /// Data that the version would make invalid.
-  private Optional<String> obstacleInState(int version) {
-    return AgentlessNode.conflictingNode(state.get())
-        .filter(_ -> version >= StateVersion.AGENTLESS)
-        .map(node ->
-            "the node "
-                + node.name()
-                + " has a name that is now reserved; rename its agent, or remove it with"
-                + " /v1/catalog/deregister");
   }
 
   private CompletableFuture<Outcome> proposeVersion(int version) {

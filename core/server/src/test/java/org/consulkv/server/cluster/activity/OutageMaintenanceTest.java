@@ -117,7 +117,7 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = 4)
   void anOutageAndADismissalLastOneDay(int version) {
     Server server = start(version);
     kill("web");
@@ -134,7 +134,7 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = 4)
   void aFloodOfOtherNamesNeitherEvictsNorDisplacesAnOutage(int version) {
     Server server = start(version);
     for (int i = 0; i < 100; i++) {
@@ -159,7 +159,7 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = 4)
   void aFloodThatEvictsTheEndOfAMaintenanceHidesNoOutage(int version) {
     start(version);
     putCheck("web", Check.SERVICE_MAINTENANCE + "web", Check.CRITICAL);
@@ -179,7 +179,7 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = 4)
   void aKeyThatIsDeletedForANamedCheckIsDownFromStateVersion4(int version) {
     start(version);
     putCheck("web", "web", Check.CRITICAL);

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.server.TestServer;
-import org.consulkv.server.discovery.membership.FakeClusterMembers;
-import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogOutcome;
@@ -38,17 +35,6 @@ class VirtualNodeTest {
     assertThat(node.store.snapshot().index())
         .as("one command, so that no removal can come between the node and its session")
         .isEqualTo(index + 1);
-  }
-
-  @Test
-  void staysAtVersion3() {
-    var node =
-        new TestServer(
-            ClusterMembers.alone(FakeClusterMembers.supporting("old", StateVersion.AGENTLESS)));
-    node.run(new SessionOperations.Destroy(createSession(node))).join();
-
-    assertThat(remove(node).toString()).contains("consul operator upgrade finalize");
-    assertThat(AgentlessNode.of(node.store.snapshot())).isPresent();
   }
 
   private static Outcome remove(TestServer node) {

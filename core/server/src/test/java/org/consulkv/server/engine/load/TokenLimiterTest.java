@@ -18,7 +18,6 @@ import org.consulkv.server.cluster.operator.LoadOperations;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.SyncReads;
-import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Charge;
@@ -26,14 +25,11 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
-import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
 import org.consulkv.server.keyvalue.kv.KvWrites;
-import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.Grants;
@@ -61,8 +57,7 @@ class TokenLimiterTest {
   private static final int RESERVE = 10;
 
   private final TestServer node =
-      new TestServer(
-          ClusterMembers.alone(FakeClusterMembers.supporting("old", StateVersion.FIRST)));
+      new TestServer();
   private final TokenLimiter limiter = new TokenLimiter(node.store::snapshot, node.time);
   private final Caller noisy = caller(1);
   private final Caller other = caller(2);
@@ -290,7 +285,6 @@ class TokenLimiterTest {
   }
 
   private void limit(Caller caller, int rate) {
-    node.server.writes().propose(new Command.RaiseVersion(StateVersion.TOKEN_LIMITS)).join();
     assertThat(node.run(new LoadOperations.SetLimit(caller.accessor(), rate)))
         .isCompletedWithValue(true);
   }

@@ -34,6 +34,7 @@ import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.operation.Action;
@@ -48,19 +49,26 @@ import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
-import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.kv.Binding;
-import org.consulkv.state.kv.Binding.OwnCheck;
-import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.state.txn.KvVerb;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
@@ -71,13 +79,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StateUpgradeTest {
   private static final Command NEW =
-      new ExtendedKvCommand.Write(
-          new KvCommand.Set(Key.of("k"), Bytes.EMPTY, 0),
-          Duration.ZERO,
-          new Binding(
-              List.of(),
-              new OwnCheck(OwnCheck.SERVERS, "tcp", "h:1", Bytes.EMPTY, Duration.ZERO, "critical"),
-              Duration.ZERO));
+      new TxnCommand(List.of(new TxnOp.KvOp(KvVerb.CHECK_UNLOCKED, Key.of("k"), Bytes.EMPTY, 0, 0, "", Duration.ZERO)));
+  private static final int PREVIOUS = StateVersion.OF_PREVIOUS_RELEASE;
 
   private static final int LATEST = StateVersion.latest();
 
@@ -102,18 +105,18 @@ class StateUpgradeTest {
   @ValueSource(booleans = {true, false})
   void givesANewClusterTheVersionOfItsOldestServer(boolean isMember) {
     addServer("s2", true, LATEST);
-    announce("s3", 2);
+    announce("s3", PREVIOUS);
     if (isMember) {
       log.addPeer("s3", true);
     }
 
     startServer();
 
-    assertThat(store.snapshot().version()).isEqualTo(2);
+    assertThat(store.snapshot().version()).isEqualTo(PREVIOUS);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, StateVersion.AGENTLESS})
+  @ValueSource(ints = {PREVIOUS, 5})
   void usesTheVersionThatAFailedServerOfANewClusterHasAnnounced(int version) {
     addServer("s2", true, version);
     versions.remove("s2");
@@ -217,7 +220,7 @@ class StateUpgradeTest {
     Server server = startOnOldState();
     assertThat(execute(server, new UpgradeOperations.Status()).join().canFinalize()).isTrue();
 
-    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(1, LATEST));
+    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(PREVIOUS, LATEST));
     assertThat(store.snapshot().version()).isEqualTo(LATEST);
 
     versions.remove("s2");
@@ -226,7 +229,7 @@ class StateUpgradeTest {
 
   @Test
   void refusesToFinalizeAndNamesEachServerThatIsOlderOrSilent() {
-    addServer("s2", false, 2);
+    addServer("s2", false, PREVIOUS);
     addServer("s3", true, LATEST);
     versions.remove("s3");
 
@@ -240,30 +243,56 @@ class StateUpgradeTest {
     assertNotFinalized("server node runs an older release");
   }
 
-  @Test
-  void keepsTheVersionWhileAnAgentHasTheNameOfTheVirtualNode() {
-    pool.put(FakeClusterMembers.client(AgentlessNode.NAME, new UUID(1, 1).toString(), "10.0.0.7"));
-    Server server = startOnOldState();
-
-    assertThatThrownBy(() -> execute(server, new Finalize()).join())
-        .hasMessageContaining("the node _agentless has a name that is now reserved");
-    assertThat(store.snapshot().version()).isOne();
-
-    pool.is(AgentlessNode.NAME, Status.LEFT);
-    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(1, LATEST));
-  }
-
-  @Test
-  void removesARestoredNodeWithTheNameOfTheVirtualNode() {
-    var register =
-        new CatalogCommand.Register(AgentlessNode.row("dc1"), false, Optional.empty(), List.of());
-    store.apply(List.of(CommandCodec.encode(register)));
-    store.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(LATEST))));
-    assertThat(AgentlessNode.conflictingNode(store.snapshot())).isPresent();
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void raisesAnOldStateThatHasTheReservedNameWithoutAskingAnyServer(int version) {
+    log.addPeer("silent", true);
+    Node node = new Node(new UUID(1, 1).toString(), AgentlessNode.NAME, "10.0.0.7", "dc1", null, null, Locality.NONE, 0, 0);
+    Service web = Service.of(node.name(), "web1", "web", 80);
+    Check check = new Check(node.name(), "c", "c", "passing", "", "", "web1", "web", null, "", "", "", 0, Check.Definition.NONE, 0, 0);
+    apply(new CatalogCommand.Register(node, false, Optional.of(web), List.of(check)));
+    apply(new Command.RaiseVersion(version));
 
     startServer();
 
-    assertThat(AgentlessNode.conflictingNode(store.snapshot())).isEmpty();
+    Snapshot state = store.snapshot();
+    assertThat(state.version()).isEqualTo(PREVIOUS);
+    assertThat(AgentlessNode.conflictingNode(state)).isEmpty();
+    String name = "agentless-renamed-2";
+    assertThat(state.first(CatalogTables.NODE_NAME, name, WatchSet.NONE).map(Node::id)).contains(node.id());
+    assertThat(state.first(CatalogTables.SERVICE_ID, new NodeScopedId(name, "web1"), WatchSet.NONE).map(Service::port)).contains(80);
+    assertThat(state.first(CatalogTables.CHECK_ID, new NodeScopedId(name, "c"), WatchSet.NONE).map(Check::status)).contains("passing");
+  }
+
+  @Test
+  void holdsReadsAndWritesUntilAnOldStateIsRaised() {
+    log.failWith(Reason.UNKNOWN);
+    Server server = startOnOldState();
+    log.failWith(null);
+
+    CompletableFuture<Void> read = server.reads().barrier(Consistency.DEFAULT);
+    CompletableFuture<Integer> write = execute(server, new VersionOfContext());
+    assertThat(read).isNotDone();
+    assertThat(write).isNotDone();
+
+    time.advance(Duration.ofSeconds(3));
+    assertThat(read).isCompleted();
+    assertThat(write).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(PREVIOUS);
+  }
+
+  @Test
+  void servesNoOldStateAsAFollower() {
+    log.failWith(Reason.UNKNOWN);
+    Server server = startOnOldState();
+    log.lead(false);
+
+    assertThatThrownBy(server.reads()::snapshot).isInstanceOf(UnusableStateException.class);
+    apply(new Command.RaiseVersion(PREVIOUS));
+    assertThat(server.reads().snapshot().version()).isEqualTo(PREVIOUS);
+  }
+
+  private void apply(Command command) {
+    store.apply(List.of(CommandCodec.encode(command)));
   }
 
   private void assertNotFinalized(String... reasons) {
@@ -273,7 +302,7 @@ class StateUpgradeTest {
     assertThatThrownBy(() -> execute(server, new Finalize()).join())
         .cause()
         .hasMessageContainingAll(reasons);
-    assertThat(store.snapshot().version()).isOne();
+    assertThat(store.snapshot().version()).isEqualTo(PREVIOUS);
   }
 
   private static <R> CompletableFuture<R> execute(Server server, Action<R> action) {
@@ -322,15 +351,15 @@ class StateUpgradeTest {
           }
         };
     return new StateUpgrade(
-        slow, store::snapshot, pool, new Reports(), new IndexJump(time, () -> ""), () -> {});
+        slow, store::snapshot, pool, new Reports(), new IndexJump(time, () -> ""), new Replication("dc1", ""), time, () -> {});
   }
 
   @Test
-  void leavesTheStateOfAnOlderReleaseAsItIs() {
+  void raisesTheStateOfAnOlderReleaseOnlyAsFarAsThePreviousOne() {
     Server server = startOnOldState();
     assertThat(propose(server, set("a"))).isEqualTo(KvOutcome.DONE);
 
-    assertThat(store.snapshot().version()).isOne();
+    assertThat(store.snapshot().version()).isEqualTo(PREVIOUS);
   }
 
   @Test
@@ -340,10 +369,11 @@ class StateUpgradeTest {
 
     assertRefused(() -> propose(server, NEW));
     assertRefused(() -> server.writes().proposeAsLeader(NEW).join());
-    assertRefused(() -> propose(server, AgentlessCommand.Register.ofNode("dc1")));
 
     execute(server, new Finalize()).join();
-    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
+    long index = store.snapshot().index();
+    propose(server, NEW);
+    assertThat(store.snapshot().index()).isGreaterThan(index);
   }
 
   @Test
@@ -352,7 +382,9 @@ class StateUpgradeTest {
     Server server = startServer();
     log.failWith(null);
 
-    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
+    long index = store.snapshot().index();
+    propose(server, NEW);
+    assertThat(store.snapshot().index()).isGreaterThan(index);
   }
 
   @Test
@@ -409,7 +441,7 @@ class StateUpgradeTest {
             ApiException.class, it -> assertThat(it.kind()).isEqualTo(ErrorKind.BAD_REQUEST))
         .hasMessageContaining("consul operator upgrade finalize");
     assertThat(store.snapshot().index()).isEqualTo(index);
-    assertThat(store.snapshot().version()).isOne();
+    assertThat(store.snapshot().version()).isEqualTo(PREVIOUS);
   }
 
   private static Outcome propose(Server server, Command command) {

@@ -16,11 +16,8 @@ import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.Beat;
-import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
-import org.consulkv.server.engine.peer.ClusterMembers;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.health.KeyFailure;
@@ -134,27 +131,6 @@ class CriticalKeyReaperTest {
 
     send(Beat.loss("second", Duration.ZERO));
     assertThat(keys.health("a").status()).isEqualTo(CRITICAL);
-  }
-
-  @Test
-  void aPresenceRequestDoesNotRaiseTheStateVersion() {
-    int version = StateVersion.LOGGED_PRESENCE - 1;
-    var older =
-        new BoundKeys(
-            new TestServer(ClusterMembers.alone(FakeClusterMembers.supporting("old", version))));
-    older.put("a", BoundKeys.ttl(TTL, Duration.ZERO));
-    Beat passing = Beat.of(PASSING, "");
-
-    for (Beat beat :
-        List.of(
-            passing.opening("first"),
-            passing.opening("second"),
-            Beat.loss("first", Duration.ZERO))) {
-      older.node.run(new KeyCheckOperations.Heartbeat(Key.of("a"), "", beat)).join();
-    }
-
-    assertThat(older.health("a").status()).isEqualTo(PASSING);
-    assertThat(older.node.store.snapshot().version()).isEqualTo(version);
   }
 
   @Test

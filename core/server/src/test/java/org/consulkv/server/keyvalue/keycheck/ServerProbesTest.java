@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.server.discovery.checks.ServerProbes;
-import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.testkit.time.VirtualTime;
@@ -16,7 +14,6 @@ class ServerProbesTest {
   @Test
   void dropsTheResultsOfAnEarlierLeadershipAndKeepsTheStatus() {
     var keys = new BoundKeys();
-    keys.propose(new Command.RaiseVersion(StateVersion.KEY_PROBES));
     keys.put("k", BoundKeys.tcp("{}").withNode(OwnCheck.SERVERS));
     String id = keys.bound("k").ownId();
     List<ServerProbes.Term> terms = new ArrayList<>();

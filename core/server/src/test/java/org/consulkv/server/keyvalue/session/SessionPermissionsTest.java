@@ -17,11 +17,9 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
-import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
-import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
@@ -30,7 +28,6 @@ import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Rule;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -41,19 +38,15 @@ import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionPermissionsTest {
   private static final Rule ONE_LINE = Rule.exact(SESSION, AgentlessNode.NAME, WRITE);
   private static final Rule SHARED_KEYS = keys("shared/");
 
-  private TestServer node = new TestServer();
+  private final TestServer node = new TestServer();
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void refusesEveryUseOfTheSessionOfAnotherService(int version) {
-    startAt(version);
+  @Test
+  void refusesEveryUseOfTheSessionOfAnotherService() {
     Caller web = token(service("web"), SHARED_KEYS);
     Caller db = token(service("db"), SHARED_KEYS);
     String session = create(web);
@@ -65,10 +58,8 @@ class SessionPermissionsTest {
     assertPermitted(web, session);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void permitsTheNextTokenOfAService(int version) {
-    startAt(version);
+  @Test
+  void permitsTheNextTokenOfAService() {
     Caller first = token(service("web"), service("web-sidecar-proxy"), keys("old/"));
 
     assertPermitted(token(service("WEB"), SHARED_KEYS), create(first));
@@ -141,20 +132,6 @@ class SessionPermissionsTest {
     electAgain();
 
     assertRefused(token(service("db"), SHARED_KEYS), session);
-  }
-
-  @Test
-  void storesNoOwnerAtVersion3AndProtectsTheLocksAfterAnElection() {
-    startAt(StateVersion.AGENTLESS);
-    Caller web = token(service("web"), keys("web/"), SHARED_KEYS);
-    String session = create(web);
-    assertThat(run(web, lock("web/held", session))).isCompleted();
-    assertThat(node.store.snapshot().rows(SessionTable.TABLE).toList().toString())
-        .doesNotContain("web");
-    electAgain();
-
-    assertRefused(token(service("db"), SHARED_KEYS), session);
-    assertPermitted(token(service("web"), keys("web/"), SHARED_KEYS), session);
   }
 
   @Test
@@ -233,10 +210,6 @@ class SessionPermissionsTest {
 
   private <R> CompletableFuture<R> run(Caller caller, Action<R> action) {
     return node.server.gateway().execute(Envelope.of(caller, Runnable::run), action);
-  }
-
-  private void startAt(int version) {
-    node = new TestServer(ClusterMembers.alone(FakeClusterMembers.supporting("other", version)));
   }
 
   private void electAgain() {

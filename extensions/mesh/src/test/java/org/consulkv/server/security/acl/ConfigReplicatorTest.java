@@ -8,12 +8,8 @@ import java.util.OptionalLong;
 import org.consulkv.mesh.configentry.ConfigOperations;
 import org.consulkv.mesh.configentry.ConfigReplicator;
 import org.consulkv.server.Server;
-import org.consulkv.server.TestServer;
-import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.Replication;
-import org.consulkv.server.engine.peer.ClusterMembers;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -68,18 +64,6 @@ class ConfigReplicatorTest {
 
     assertThat(isComplete(replication)).isTrue();
     assertThat(isComplete(new Replication("dc2", "dc3"))).isFalse();
-  }
-
-  @Test
-  void aReplicaOfAnOlderReleaseCountsAsCompleteWithoutAMarker() {
-    var upgraded =
-        new TestServer(
-            ClusterMembers.alone(
-                FakeClusterMembers.supporting("old", StateVersion.REPLICATION_MARKERS - 1)));
-    put(upgraded.server, "service-defaults", "web", "http");
-
-    assertThat(replication.isComplete(Replication.Data.CONFIG, upgraded.server.reads().snapshot()))
-        .isTrue();
   }
 
   @Test
