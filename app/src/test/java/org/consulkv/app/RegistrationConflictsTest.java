@@ -136,7 +136,7 @@ class RegistrationConflictsTest {
                 "shop at 10.0.0.2:80 is on s2, and is also registered with no agent")
             .containsOnlyOnce("shared on c was replaced 2 times")
             .contains("enabled on s3, but not on s1, s2")
-            .doesNotContain(":9100", ":9101", "[agentless-inactive]");
+            .doesNotContain(":9100", ":9101");
       }
     }
   }

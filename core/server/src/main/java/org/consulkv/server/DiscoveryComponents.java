@@ -33,7 +33,6 @@ final class DiscoveryComponents {
   final Reconciler reconciler;
   final CriticalInstanceReaper instanceReaper;
   final AgentlessLog agentlessLog;
-  final VirtualNode virtualNode;
 
   DiscoveryComponents(
       ServerDependencies dependencies, EngineComponents engine, AclResolver aclResolver) {
@@ -75,14 +74,13 @@ final class DiscoveryComponents {
     agentlessLog =
         new AgentlessLog(
             store::snapshot, clock, timers, LoggerFactory.getLogger(AgentlessLog.class));
-    virtualNode = new VirtualNode(config.datacenter(), engine.writes, store::snapshot);
     Capabilities capabilities = engine.capabilities;
     capabilities
         .provide(CoordinateBatcher.class, coordinates)
         .provide(PreparedQueries.class, queries)
         .provide(Removals.class, removals)
         .provide(AgentRestarts.class, restarts)
-        .provide(VirtualNode.class, virtualNode)
+        .provide(VirtualNode.class, new VirtualNode(config.datacenter()))
         .provide(RecentRegistrations.class, new RecentRegistrations(clock))
         .provide(CatalogReplacements.class, new CatalogReplacements(clock))
         .provide(LeaderFences.class, new LeaderFences(() -> log.status().term(), random));

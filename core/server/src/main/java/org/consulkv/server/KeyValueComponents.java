@@ -54,7 +54,7 @@ final class KeyValueComponents {
         new Sessions(
             writes,
             store::snapshot,
-            discovery.virtualNode,
+            dependencies.config().datacenter(),
             timers,
             guard,
             random,

@@ -12,20 +12,8 @@ public final class StateVersion {
   /// Checks of keys can take their target from the value, and belong to the servers. Since 1.1.0.
   public static final int KEY_PROBES = 2;
 
-  /// Tokens can have a limit of their rate. Since 1.1.0.
-  public static final int TOKEN_LIMITS = 2;
-
-  /// Proxies can have access logs, extensions and a mode of mutual TLS. Since 1.1.0.
-  public static final int ENVOY_SETTINGS = 2;
-
   /// Services can register with the cluster instead of an agent. Since 2.1.0.
   public static final int AGENTLESS = 3;
-
-  /// The TTL check of a key stores its latest presence request. Since 2.1.0.
-  public static final int LOGGED_PRESENCE = 3;
-
-  /// A command can be limited to one Raft term, so that its write can be retried. Since 2.1.0.
-  public static final int RETRYABLE_WRITES = 3;
 
   /// Applying commands adds rows to the activity log. Since 2.1.0.
   public static final int ACTIVITY = 3;
@@ -39,9 +27,6 @@ public final class StateVersion {
   /// A secondary datacenter uses replicated data only after a complete round. Since 2.1.0.
   public static final int REPLICATION_MARKERS = 3;
 
-  /// A session of the virtual node stores its owner. Since 2.2.0.
-  public static final int SESSION_OWNERS = 4;
-
   /// The virtual node can be removed while it is empty, and a session creates it. Since 2.2.0.
   public static final int REMOVABLE_VIRTUAL_NODE = 4;
 
@@ -49,17 +34,11 @@ public final class StateVersion {
   /// proposed. Since 2.2.0.
   public static final int MAINTENANCE_STOPS_REMOVAL = 4;
 
-  /// Servers accept attempts to change the maintenance mode of an agentless instance. Since 2.2.0.
-  public static final int RETRYABLE_MAINTENANCE = 4;
-
   /// A full activity log drops the rows of the names that take most of it. Since 2.2.0.
   public static final int FAIR_ACTIVITY = 4;
 
   /// A new or recovered cluster does not repeat the ids of another one's activity log. Since 2.2.0.
   public static final int UNIQUE_ACTIVITY_IDS = 4;
-
-  /// The activity log has rows for the overloads of servers. Since 2.2.0.
-  public static final int OVERLOAD_ACTIVITY = 4;
 
   /// The activity log has a row for a key that is deleted because of a check that it only depends
   /// on. Since 2.2.0.

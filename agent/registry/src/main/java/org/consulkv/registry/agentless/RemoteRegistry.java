@@ -6,7 +6,6 @@ import org.consulkv.routing.operation.RemoteOperation.Trait;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.codec.EncodedList;
 
@@ -37,7 +36,7 @@ public final class RemoteRegistry {
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.MAINTAIN)
             .accepting(MAX_REQUEST_BYTES)
-            .retryableSince(StateVersion.RETRYABLE_MAINTENANCE)
+            .with(Trait.RETRYABLE)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.HEARTBEAT)
             .accepting(MAX_REQUEST_BYTES)

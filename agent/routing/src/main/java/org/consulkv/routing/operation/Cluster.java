@@ -282,10 +282,7 @@ public final class Cluster {
     if (isRemote || declared.has(Trait.RESOLVES_TOKEN)) {
       return RoutedOperation.start(parts, call, AuditTrail.NONE);
     }
-    boolean isRetryable =
-        declared.has(Trait.RETRYABLE)
-            && (declared.retryableSince == 0 || !router.hasServerBefore(declared.retryableSince));
-    return isRetryable
+    return declared.has(Trait.RETRYABLE)
         ? retryable.begin().thenCompose(attempt -> route(call.attempting(attempt)))
         : route(call);
   }

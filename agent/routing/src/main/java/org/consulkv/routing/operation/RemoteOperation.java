@@ -40,9 +40,6 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   Guard<O> guard = (_, _, _) -> {};
   @Nullable Permission beforeDecoding;
 
-  /// Zero if all servers that have the method know that it is retryable.
-  int retryableSince;
-
   /// A deviation from the default treatment of a call.
   public enum Trait {
     /// The audit log never records it.
@@ -53,7 +50,6 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     /// after the caller's later writes, so it must do no harm then.
     IDEMPOTENT,
     /// It is a `RetryableAction`, and is sent as a [RetryableWrite] if the cluster supports that.
-    /// To add it to a method of the previous release, use [RemoteOperation#retryableSince].
     RETRYABLE,
 
     /// It starts on a worker, because even a short request can take too long for a network thread.
@@ -123,13 +119,6 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   public RemoteOperation<O, R> within(Duration limit) {
     timeout = limit;
     return this;
-  }
-
-  /// Adds [Trait#RETRYABLE] to a method that older servers have without it. They refuse attempts,
-  /// so none is sent until all servers support this state version.
-  public RemoteOperation<O, R> retryableSince(int stateVersion) {
-    retryableSince = stateVersion;
-    return with(Trait.RETRYABLE);
   }
 
   /// @param test whether a result takes so little work that network threads may encode it, and

@@ -16,7 +16,6 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.ServerInfo;
-import org.consulkv.membership.pool.MemberTags;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -239,14 +238,6 @@ public final class Router implements AutoCloseable {
         .filter(ServerInfo::alive)
         .flatMap(server -> server.waitLimit(requested).stream())
         .min(Duration::compareTo);
-  }
-
-  /// Whether gossip shows a running server of this datacenter that does not support this version of
-  /// the state.
-  public boolean hasServerBefore(int stateVersion) {
-    return directory.servers(config.datacenter()).stream()
-        .anyMatch(
-            server -> server.alive() && MemberTags.stateVersion(server.tags()) < stateVersion);
   }
 
   /// The current time.

@@ -7,7 +7,6 @@ import org.consulkv.routing.operation.RemoteOperation;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.activity.ReportOverload;
 import org.consulkv.server.engine.load.CallerRates;
-import org.consulkv.state.StateVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +29,6 @@ public record OverloadRows(Server server, Cluster cluster) {
 
   /// A failure is not retried, because the row may have been added.
   public void add(OverloadMonitor.Episode episode) {
-    if (server.store().snapshot().version() < StateVersion.OVERLOAD_ACTIVITY) {
-      return;
-    }
     var report =
         new ReportOverload(
             server.config().nodeName(),

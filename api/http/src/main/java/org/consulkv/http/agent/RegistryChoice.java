@@ -26,7 +26,6 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.state.StateVersion;
 
 /// Decides for each request of the registration routes whether it concerns this agent's local state
 /// or the agentless instances in the replicated state.
@@ -34,7 +33,7 @@ import org.consulkv.state.StateVersion;
 /// | `?agentless` | the setting | the request concerns |
 /// | --- | --- | --- |
 /// | given | any | what the parameter says |
-/// | missing | off, or the state version is too old | the local state |
+/// | missing | off | the local state |
 /// | missing | on | the local state if that has the ID, otherwise agentless instances |
 ///
 /// An outage never makes a request local: behind a load balancer, that would be a random agent.
@@ -53,9 +52,6 @@ public final class RegistryChoice {
   private final Cluster cluster;
   private final LocalState state;
   private final boolean enabled;
-
-  /// Whether the setting has taken effect, which is final.
-  private volatile boolean inEffect;
 
   /// @param enabled `agentless.enabled`
   public RegistryChoice(Cluster cluster, LocalState state, boolean enabled) {
@@ -90,7 +86,7 @@ public final class RegistryChoice {
     return request.query().isOn(Parameter.AGENTLESS);
   }
 
-  /// Runs one of the steps, possibly later on the event loop of the request.
+  /// Runs one of the steps.
   ///
   /// @param isLocal whether the local state has the ID that the request names
   void choose(ApiRequest request, BooleanSupplier isLocal, Runnable here, Runnable agentless) {
@@ -103,11 +99,8 @@ public final class RegistryChoice {
       (isExplicit(request) ? agentless : local).run();
     } else if (!enabled || isLocal.getAsBoolean()) {
       local.run();
-    } else if (inEffect) {
-      agentless.run();
     } else {
-      request.follow(
-          isSupported(CallOptions.of("")), supported -> (supported ? agentless : local).run());
+      agentless.run();
     }
   }
 
@@ -131,21 +124,13 @@ public final class RegistryChoice {
       choose(request, () -> false, local, () -> merged.accept(QueryOptions.DEFAULT));
       return;
     }
-    Consumer<QueryOptions> list =
-        options -> {
-          if (inEffect) {
-            merged.accept(options);
-          } else {
-            local.run();
-          }
-        };
     request.follow(
         isAnswered(QueryOptions.DEFAULT),
         byLeader -> {
           if (byLeader) {
-            list.accept(QueryOptions.DEFAULT);
+            merged.accept(QueryOptions.DEFAULT);
           } else {
-            listWithoutLeader(request, local, () -> list.accept(QueryOptions.STALE));
+            listWithoutLeader(request, local, () -> merged.accept(QueryOptions.STALE));
           }
         });
   }
@@ -162,10 +147,10 @@ public final class RegistryChoice {
         });
   }
 
-  /// Whether the servers answer a read with these options at once. Updates [#inEffect].
+  /// Whether the servers answer a read with these options at once.
   private CompletableFuture<Boolean> isAnswered(QueryOptions options) {
     CompletableFuture<Boolean> answered =
-        isSupported(CallOptions.of("", options).withoutHolding())
+        cluster.read(new CurrentVersion(), CallOptions.of("", options).withoutHolding())
             .handle((_, failure) -> failure == null);
     return cluster.router().timers().completeOnTimeout(answered, false, SERVER_WAIT);
   }
@@ -207,16 +192,5 @@ public final class RegistryChoice {
 
   private static Permission toWrite(Instance instance) {
     return AgentPermissions.toWriteService(instance.service().name());
-  }
-
-  private CompletableFuture<Boolean> isSupported(CallOptions options) {
-    return cluster
-        .read(new CurrentVersion(), options)
-        .thenApply(version -> {
-          if (version.value() >= StateVersion.AGENTLESS) {
-            inEffect = true;
-          }
-          return inEffect;
-        });
   }
 }

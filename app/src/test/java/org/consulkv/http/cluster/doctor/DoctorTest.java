@@ -204,12 +204,6 @@ class DoctorTest extends ExaminedCluster {
             "warning agentless-differs enabled on s2, but not on s1, s3",
             t -> t.server(1).put("Agentless", true)),
         new Case(
-            "warning agentless-inactive c: the state has version 2, and the setting needs 3",
-            t -> {
-              t.own.put("Agentless", true);
-              t.upgrade.put("StateVersion", 2);
-            }),
-        new Case(
             "warning alerts-not-delivered alerts: refused",
             t ->
                 t.share(t.server(0), t.server(1))

@@ -3,7 +3,6 @@ package org.consulkv.state.acl;
 import java.time.Instant;
 import java.util.List;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 
 /// A change to access control. Names, limits and rules were checked before it was proposed;
 /// conditions on other entries are checked when it is applied.
@@ -43,10 +42,6 @@ public sealed interface AclCommand extends Command {
   ///
   /// @param rate 0 removes the limit
   record LimitToken(AclId accessor, int rate) implements AclCommand {
-    @Override
-    public int requiredVersion() {
-      return StateVersion.TOKEN_LIMITS;
-    }
   }
 
   /// Removes the tokens that have expired.

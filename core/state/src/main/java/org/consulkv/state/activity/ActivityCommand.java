@@ -1,14 +1,9 @@
 package org.consulkv.state.activity;
 
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 
 /// A command of the leader for the activity log. All other rows are effects of other commands.
 public sealed interface ActivityCommand extends Command {
-  @Override
-  default int requiredVersion() {
-    return StateVersion.ACTIVITY;
-  }
 
   /// Changes the limits, or deletes the log.
   record Configure(ActivityRetention retention) implements ActivityCommand {}
@@ -32,9 +27,5 @@ public sealed interface ActivityCommand extends Command {
   /// @param startMillis since 1970, as is `endMillis`
   record RecordOverload(String node, long startMillis, long endMillis, String summary)
       implements ActivityCommand {
-    @Override
-    public int requiredVersion() {
-      return StateVersion.OVERLOAD_ACTIVITY;
-    }
   }
 }

@@ -3,7 +3,6 @@ package org.consulkv.state.agentless;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.catalog.Service;
@@ -11,10 +10,6 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// A change to the instances of the virtual node. `CatalogCommand.Deregister` can remove one too.
 public sealed interface AgentlessCommand extends Command {
-  @Override
-  default int requiredVersion() {
-    return StateVersion.AGENTLESS;
-  }
 
   /// Creates the virtual node if it is missing, and adds or updates an instance and checks on it.
   /// If one of them is refused, nothing changes.

@@ -3,7 +3,6 @@ package org.consulkv.state.catalog;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 
 /// A change to the catalog. The indexes of nodes, services and checks are set when it is applied.
 public sealed interface CatalogCommand extends Command {
@@ -34,13 +33,6 @@ public sealed interface CatalogCommand extends Command {
 
     public Register withoutNodeUpdate() {
       return new Register(node, true, service, checks, pending);
-    }
-
-    @Override
-    public int requiredVersion() {
-      return service.isEmpty()
-          ? StateVersion.FIRST
-          : service.get().mesh().proxy().requiredVersion();
     }
   }
 

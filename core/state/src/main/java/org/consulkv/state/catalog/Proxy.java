@@ -1,7 +1,6 @@
 package org.consulkv.state.catalog;
 
 import java.util.List;
-import org.consulkv.state.StateVersion;
 
 /// The configuration of a proxy in the service mesh. Text is empty and numbers are 0 if not given.
 ///
@@ -72,11 +71,6 @@ public record Proxy(
 
   public Proxy {
     upstreams = List.copyOf(upstreams);
-  }
-
-  /// The [StateVersion] that can store these settings.
-  public int requiredVersion() {
-    return envoy.equals(EnvoySettings.NONE) ? StateVersion.FIRST : StateVersion.ENVOY_SETTINGS;
   }
 
   public ProxyBuilder toBuilder() {

@@ -3,8 +3,6 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.ProbeTarget;
-import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that decide the health of a key.
@@ -99,13 +97,5 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
 
   public boolean isEmpty() {
     return checks.isEmpty() && own == null;
-  }
-
-  /// The version of the state that can store the binding.
-  public static int requiredVersion(@Nullable Binding binding) {
-    OwnCheck own = binding == null ? null : binding.own();
-    return own != null && (own.isOfServers() || ProbeTarget.followsValue(own.target()))
-        ? StateVersion.KEY_PROBES
-        : StateVersion.FIRST;
   }
 }

@@ -3,7 +3,6 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
@@ -19,19 +18,10 @@ public sealed interface ExtendedKvCommand extends Command {
     public Write(KvCommand.ValueWrite write, Duration ttl) {
       this(write, ttl, null);
     }
-
-    @Override
-    public int requiredVersion() {
-      return Binding.requiredVersion(binding);
-    }
   }
 
   /// Replaces the checks of a key without changing its entry.
   record Bind(Key key, Binding binding) implements ExtendedKvCommand {
-    @Override
-    public int requiredVersion() {
-      return Binding.requiredVersion(binding);
-    }
   }
 
   /// Stores results of the own checks of keys that belong to one node.
@@ -45,11 +35,6 @@ public sealed interface ExtendedKvCommand extends Command {
 
     public Report(String node, List<CheckResult> results) {
       this(node, results, "");
-    }
-
-    @Override
-    public int requiredVersion() {
-      return presence.isEmpty() ? StateVersion.FIRST : StateVersion.LOGGED_PRESENCE;
     }
   }
 

@@ -1,7 +1,6 @@
 package org.consulkv.state.session;
 
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 
 /// A change to the sessions.
 public sealed interface SessionCommand extends Command {
@@ -13,13 +12,6 @@ public sealed interface SessionCommand extends Command {
   record Create(Session session, String datacenter) implements SessionCommand {
     public Create(Session session) {
       this(session, "");
-    }
-
-    @Override
-    public int requiredVersion() {
-      return Math.max(
-          session.owner() == null ? StateVersion.FIRST : StateVersion.SESSION_OWNERS,
-          datacenter.isEmpty() ? StateVersion.FIRST : StateVersion.REMOVABLE_VIRTUAL_NODE);
     }
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.state.txn;
 import java.util.List;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
-import org.consulkv.state.kv.Binding;
 import org.jspecify.annotations.Nullable;
 
 /// Several operations that are applied together or not at all (`PUT /v1/txn`).
@@ -47,17 +46,11 @@ public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, bo
 
   @Override
   public int requiredVersion() {
-    int version = StateVersion.FIRST;
     for (TxnOp operation : operations) {
-      if (operation instanceof TxnOp.KvOp kv) {
-        version = Math.max(version, Binding.requiredVersion(kv.binding()));
-        if (kv.verb() == KvVerb.CHECK_UNLOCKED) {
-          version = Math.max(version, StateVersion.KEPT_LOCKS_AND_TTLS);
-        }
-      } else if (operation instanceof TxnOp.ServiceOp op) {
-        version = Math.max(version, op.service().mesh().proxy().requiredVersion());
+      if (operation instanceof TxnOp.KvOp kv && kv.verb() == KvVerb.CHECK_UNLOCKED) {
+        return StateVersion.KEPT_LOCKS_AND_TTLS;
       }
     }
-    return version;
+    return StateVersion.FIRST;
   }
 }

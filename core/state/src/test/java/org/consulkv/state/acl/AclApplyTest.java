@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
 import org.consulkv.state.acl.AclCommand.Create;
@@ -296,7 +294,7 @@ class AclApplyTest {
 
   @Test
   void removesALimitWithItsTokenHoweverThatIsRemoved() {
-    driver.apply(new Command.RaiseVersion(StateVersion.TOKEN_LIMITS), new Create(method("ci")));
+    driver.apply(new Create(method("ci")));
     for (Token token :
         List.of(
             token(1, "a"),
@@ -322,7 +320,6 @@ class AclApplyTest {
 
   @Test
   void refusesToLimitATokenThatDoesNotExist() {
-    driver.apply(new Command.RaiseVersion(StateVersion.TOKEN_LIMITS));
     assertThat(driver.apply(new AclCommand.LimitToken(id(1), 10)))
         .isInstanceOf(Outcome.Failed.class);
     assertThat(limited()).isEmpty();

@@ -322,7 +322,6 @@ class ActivityApplyTest {
 
     assertThat(news())
         .containsExactly("overload 1970-01-01T00:00:01Z>1970-01-01T00:01:01Z (refused 7 writes)!");
-    assertThat(overload.requiredVersion()).isEqualTo(StateVersion.OVERLOAD_ACTIVITY);
   }
 
   @Test

@@ -4,10 +4,7 @@ import java.util.Optional;
 import org.consulkv.interop.support.ConsulFeature;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.catalog.EnvoySettings;
-import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
@@ -92,19 +89,5 @@ final class CatalogRecords {
                 .with("Error", at.error())
                 .with("Adjustment", at.adjustment())
                 .with("Height", at.height()));
-  }
-
-  /// Omits the settings that the version of the state does not have yet.
-  static Service storable(Service service, Snapshot state, ConversionReport report) {
-    Proxy proxy = service.mesh().proxy();
-    if (proxy.requiredVersion() <= state.version()) {
-      return service;
-    }
-    report.omit(
-        "access logs, extensions and modes of mutual TLS in registrations of proxies",
-        "their agents register them again");
-    return service.withMesh(
-        new MeshSettings(
-            service.mesh().connectNative(), proxy.toBuilder().envoy(EnvoySettings.NONE).build()));
   }
 }

@@ -318,7 +318,7 @@ public final class ConsulImport {
       include(
           "services",
           CatalogTables.SERVICES,
-          CatalogRecords.storable(service, target.state(), report));
+          service);
     }
   }
 

@@ -17,7 +17,6 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
@@ -112,7 +111,7 @@ class ExportLossesTest {
     assertThatThrownBy(() -> export(both, 21)).hasMessageContaining("BindType");
   }
 
-  private static Snapshot imported(Service proxy, int version) throws IOException {
+  private static Snapshot imported(Service proxy) throws IOException {
     var file = new ByteArrayOutputStream();
     RecordBuilder.encode(RecordBuilder.of("LastIndex", 9)).writeTo(file);
     file.write(RecordType.REGISTER.number);
@@ -120,19 +119,19 @@ class ExportLossesTest {
         .writeTo(file);
     var store = new Store();
     var empty = new ByteArrayOutputStream();
-    new StateImage.Writer(empty, version, 1, 1).finish();
+    new StateImage.Writer(empty, StateVersion.latest(), 1, 1).finish();
     store.restore(new ByteArrayInputStream(empty.toByteArray()));
     var image = new ByteArrayOutputStream();
     var target = ConsulImport.Target.replacing(store.snapshot(), KeyEncryption.NONE);
     ConversionReport report =
         ConsulImport.convert(new ByteArrayInputStream(file.toByteArray()), target, image);
-    assertThat(report.omitted()).hasSize(version == StateVersion.FIRST ? 1 : 0);
+    assertThat(report.omitted()).isEmpty();
     store.restore(new ByteArrayInputStream(image.toByteArray()));
     return store.snapshot();
   }
 
   @Test
-  void carriesTheEnvoySettingsOfAProxyOnlyToStatesAndReleasesThatHaveThem() throws Exception {
+  void carriesTheEnvoySettingsOfAProxyOnlyToReleasesThatHaveThem() throws Exception {
     String json =
         """
         {"ID":"p","Service":"p","Kind":"connect-proxy","Port":1,"Proxy":{"DestinationServiceName":"d",
@@ -140,15 +139,11 @@ class ExportLossesTest {
         """;
     Service proxy = CatalogJson.SERVICE.read(json.getBytes(UTF_8));
 
-    Snapshot later = imported(proxy, StateVersion.ENVOY_SETTINGS);
-    Snapshot first = imported(proxy, StateVersion.FIRST);
+    Snapshot later = imported(proxy);
 
     assertThat(later.rows(CatalogTables.SERVICES).toList())
         .extracting(Service::mesh)
         .containsExactly(proxy.mesh());
-    assertThat(first.rows(CatalogTables.SERVICES).toList())
-        .extracting(it -> it.mesh().proxy().envoy())
-        .containsExactly(EnvoySettings.NONE);
     assertNeeds(15, later, "EnvoyExtensions");
   }
 

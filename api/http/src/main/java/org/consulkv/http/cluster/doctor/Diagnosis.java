@@ -91,7 +91,7 @@ final class Diagnosis {
     WatchFindings.addSingleSenders(agents, facts.members(), report);
     var registrations = new RegistrationFindings(report);
     registrations.conflicts(facts.conflicts());
-    registrations.setting(agents, facts.upgrade());
+    registrations.setting(agents);
     for (Fact agent : agents) {
       String node = agent.text("Node");
       report.examined(node);

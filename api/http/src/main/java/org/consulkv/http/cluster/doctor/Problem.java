@@ -204,12 +204,6 @@ enum Problem {
       Behind a load balancer, heartbeats then fail on the others. Give agentless.enabled the same \
       value on all servers, and do a rolling restart.\
       """),
-  AGENTLESS_INACTIVE(
-      "agentless.enabled is not in effect yet, so registrations stay local",
-      """
-      Upgrade all servers, and run "consul operator upgrade finalize". Until then, send all \
-      requests for an instance to one agent, and not through a load balancer.\
-      """),
   INSTANCE_DUPLICATED(
       "An instance is registered on several servers, probably through a load balancer",
       """

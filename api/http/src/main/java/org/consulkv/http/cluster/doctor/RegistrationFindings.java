@@ -4,9 +4,7 @@ import static org.consulkv.http.cluster.doctor.Report.Severity.WARNING;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
 
 /// Judges how services register: their conflicts, and the setting `agentless.enabled`.
@@ -65,8 +63,7 @@ record RegistrationFindings(Report report) {
   /// Client agents may differ from the servers and from each other: programs ask only their own.
   ///
   /// @param agents the vitals of all examined agents
-  /// @param upgrade see [Examination.Facts#upgrade]
-  void setting(List<Fact> agents, Optional<Fact> upgrade) {
+  void setting(List<Fact> agents) {
     List<String> with = servers(agents, true);
     List<String> without = servers(agents, false);
     if (!with.isEmpty() && !without.isEmpty()) {
@@ -74,19 +71,6 @@ record RegistrationFindings(Report report) {
           WARNING,
           Problem.AGENTLESS_DIFFERS,
           "enabled on " + String.join(", ", with) + ", but not on " + String.join(", ", without));
-    }
-    long version = upgrade.map(it -> it.number("StateVersion")).orElse(Long.MAX_VALUE);
-    for (Fact agent : agents) {
-      if (agent.isTrue("Agentless") && version < StateVersion.AGENTLESS) {
-        report.add(
-            WARNING,
-            Problem.AGENTLESS_INACTIVE,
-            agent.text("Node")
-                + ": the state has version "
-                + version
-                + ", and the setting needs "
-                + StateVersion.AGENTLESS);
-      }
     }
   }
 

@@ -21,7 +21,6 @@ import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.peer.ServerClient;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.activity.ActivityRetention;
@@ -91,8 +90,8 @@ public final class ActivityMaintenance {
 
   private CompletableFuture<Duration> round() {
     Snapshot snapshot = state.get();
-    if (snapshot.version() < StateVersion.ACTIVITY || snapshot.reservation() != null) {
-      return CompletableFuture.completedFuture(snapshot.isNew() ? START_INTERVAL : INTERVAL);
+    if (snapshot.awaitsVersion() || snapshot.reservation() != null) {
+      return CompletableFuture.completedFuture(snapshot.awaitsVersion() ? START_INTERVAL : INTERVAL);
     }
     ActivityStatus status = ActivityStatus.of(snapshot, WatchSet.NONE);
     if (!status.retention().equals(retention)) {
@@ -104,7 +103,7 @@ public final class ActivityMaintenance {
     LogStatus raft = log.status();
     // A log in memory has no elections, and its one server is no news.
     if (raft.term() > 1 || raft.peers().size() > 1) {
-      Servers servers = servers(raft, status.servers(), snapshot.version());
+      Servers servers = servers(raft, status.servers());
       if (!servers.equals(status.servers())) {
         return describe(raft, status.servers(), servers).thenCompose(this::propose);
       }
@@ -123,9 +122,9 @@ public final class ActivityMaintenance {
 
   /// A voter that is not in the pool has no name here, as after a restart of the others. The list
   /// then stays as it is until that voter returns or is removed.
-  private Servers servers(LogStatus raft, Servers recorded, int version) {
+  private Servers servers(LogStatus raft, Servers recorded) {
     List<ClusterMember> servers = serversOfPool();
-    String cluster = version < StateVersion.UNIQUE_ACTIVITY_IDS ? "" : peers.cluster.get();
+    String cluster = peers.cluster.get();
     List<Optional<String>> voters =
         raft.peers().stream()
             .filter(LogStatus.Peer::voter)

@@ -15,7 +15,6 @@ import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.keyvalue.kv.KvPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.activity.ActivityStatus.Mark;
@@ -64,7 +63,7 @@ public record ActivityRead(ActivitySelection selection, Range range, boolean isP
   public Indexed<ActivityPage> evaluate(ReadContext context) {
     Snapshot state = context.snapshot();
     ActivityStatus status = ActivityStatus.of(state, context.watches());
-    requireEnabled(state, status);
+    requireEnabled(status);
     if (!ActivityVisibility.seesAll(context.authorizer(), KvPermissions.toSeeNames(context))) {
       context.reportHidden(); // depends on the rules alone, so it reveals no row
     }
@@ -117,14 +116,7 @@ public record ActivityRead(ActivitySelection selection, Range range, boolean isP
     return hasMore;
   }
 
-  private static void requireEnabled(Snapshot state, ActivityStatus status) {
-    if (state.version() < StateVersion.ACTIVITY) {
-      throw new ApiException(
-          ErrorKind.BAD_REQUEST,
-          ErrorKind.UPGRADE_PENDING,
-          "The activity log is off until the upgrade is finalized: run consul operator upgrade"
-              + " finalize");
-    }
+  private static void requireEnabled(ActivityStatus status) {
     if (!status.retention().isEnabled()) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST,

@@ -9,10 +9,10 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 
-/// The [StateVersion] of the datacenter, from which an agent knows which features it can use. It
+/// The [StateVersion] of the datacenter, which is also the cheapest read of the state. It
 /// needs no permission, because it reveals no data. The version never decreases.
 public record CurrentVersion() implements Read<Integer> {
-  /// An agent needs it to route heartbeats and deregistrations.
+  /// Agents of release 2.2 need it to route heartbeats and deregistrations.
   @Override
   public boolean hasPriority(Context context) {
     return true;

@@ -26,7 +26,6 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.catalog.StatusHistory;
@@ -211,8 +210,7 @@ final class HeartbeatTimers {
       return deadline.lastReport;
     }
     long nextIndex = state.get().index() + 1;
-    boolean logsRequest = !beat.isLoss() && state.get().version() >= StateVersion.LOGGED_PRESENCE;
-    String opened = logsRequest ? beat.request() : "";
+    String opened = beat.isLoss() ? "" : beat.request();
     boolean essential = output.isEmpty() || !opened.isEmpty();
     if (essential) {
       context.limiter().admitEssentialWrite(context.caller());

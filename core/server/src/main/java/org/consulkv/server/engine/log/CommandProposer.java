@@ -211,7 +211,7 @@ public final class CommandProposer {
     Bytes encoded;
     long bytes;
     try {
-      NameValidator.require(command, snapshots.get());
+      NameValidator.require(command);
       long estimated = CommandSize.of(command, snapshots.get());
       encoded = CommandCodec.encode(logged, stamper.stamp(logged, author));
       bytes = Math.max(estimated, encoded.length());

@@ -10,9 +10,6 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
-import org.consulkv.state.StateView;
-import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
@@ -28,17 +25,12 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
-import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
-import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
-import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
-import org.jspecify.annotations.Nullable;
 
 /// Validates the fields of a row that are names with [FoldedName#problem]. [CommandProposer] calls
 /// it for every client's command, so no endpoint has to.
@@ -48,10 +40,6 @@ public final class NameValidator {
 
   /// Fields of configuration entries whose contents the client chooses freely.
   private static final Set<String> OPAQUE = Set.of("Meta", "LegacyMeta", "Config", "Arguments");
-
-  /// Before [StateVersion#FAIR_ACTIVITY], a few rows with longer keys could evict those of all
-  /// other callers. The names in a row of the catalog can have this length together.
-  private static final int MAX_RECORDED_KEY_BYTES = 4096;
 
   private NameValidator() {}
 
@@ -63,47 +51,6 @@ public final class NameValidator {
         throw new ApiException(ErrorKind.BAD_REQUEST, problem.get());
       }
     }
-  }
-
-  /// As [#require(Command)], with the limit for keys that the version of the state needs.
-  static void require(Command command, StateView state) {
-    require(command);
-    if (state.version() >= StateVersion.ACTIVITY
-        && state.version() < StateVersion.FAIR_ACTIVITY
-        && recordsLongKey(command)
-        && ActivityStatus.of(state, WatchSet.NONE).retention().isEnabled()) {
-      throw new ApiException(
-          ErrorKind.BAD_REQUEST,
-          "Invalid key: one with a lock or its own check may have at most "
-              + MAX_RECORDED_KEY_BYTES
-              + " bytes. Shorten it, or run \"consul operator upgrade finalize\"");
-    }
-  }
-
-  /// Whether the command lets a long key cause rows of the activity log.
-  private static boolean recordsLongKey(Command command) {
-    return switch (command) {
-      case KvCommand.Lock lock -> isLong(lock.key());
-      case ExtendedKvCommand.Write write ->
-          recordsLongKey(write.write())
-              || (hasOwnCheck(write.binding()) && isLong(write.write().key()));
-      case ExtendedKvCommand.Bind bind -> hasOwnCheck(bind.binding()) && isLong(bind.key());
-      case TxnCommand transaction ->
-          transaction.operations().stream()
-              .anyMatch(it ->
-                  it instanceof TxnOp.KvOp op
-                      && (op.verb() == KvVerb.LOCK || hasOwnCheck(op.binding()))
-                      && isLong(op.key()));
-      default -> false;
-    };
-  }
-
-  private static boolean hasOwnCheck(@Nullable Binding binding) {
-    return binding != null && binding.own() != null;
-  }
-
-  private static boolean isLong(Key key) {
-    return key.encoded().length() > MAX_RECORDED_KEY_BYTES;
   }
 
   private static List<?> rows(Command command) {

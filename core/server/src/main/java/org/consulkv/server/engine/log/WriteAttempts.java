@@ -4,7 +4,6 @@ import java.util.function.Supplier;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.AttemptTag;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.store.RecentOutcomes;
 import org.consulkv.state.store.RecentOutcomes.Finding;
 import org.consulkv.state.store.Store;
@@ -28,8 +27,8 @@ public final class WriteAttempts {
     this.cluster = cluster;
   }
 
-  /// The position for a new attempt; [TermPosition#NONE] while the state is not valid, or its
-  /// version is too old for attempts.
+  /// The position for a new attempt; [TermPosition#NONE] while the state is not valid, or
+  /// awaits its version.
   public TermPosition position() {
     long term = term();
     return term == 0
@@ -39,7 +38,7 @@ public final class WriteAttempts {
 
   /// The term of [#position].
   public long term() {
-    return replica.hasValidState() && store.snapshot().version() >= StateVersion.RETRYABLE_WRITES
+    return replica.hasValidState() && !store.snapshot().awaitsVersion()
         ? store.recentOutcomes().term()
         : 0;
   }

@@ -4,7 +4,6 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.history.HistoryQueries;
 
 /// Checks the reason that a caller gives for a change of keys.
@@ -30,17 +29,10 @@ public final class ChangeMessage {
     }
     requireShort(message);
     if (!HistoryQueries.isEnabled(state)) {
-      throw refused("the key history: set kv_history.enabled on the servers");
-    }
-    if (state.version() < StateVersion.CHANGE_NOTES) {
-      throw refused("a finalized upgrade: run \"consul operator upgrade finalize\"");
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          "Nothing was changed: a message needs the key history: set kv_history.enabled on the servers, or omit the message");
     }
     return message;
-  }
-
-  private static ApiException refused(String need) {
-    return new ApiException(
-        ErrorKind.BAD_REQUEST,
-        "Nothing was changed: a message needs " + need + ", or omit the message");
   }
 }

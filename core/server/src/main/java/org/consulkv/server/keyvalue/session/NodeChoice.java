@@ -4,7 +4,6 @@ import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
@@ -59,13 +58,10 @@ public enum NodeChoice {
   }
 
   /// Whether a newer state than this one could change the choice.
-  boolean dependsOnNewerState(NewSession session, StateView state) {
-    return this != GIVEN
-        && (!otherChecks(session).isEmpty()
-            || (this == AGENTLESS_AGENT && state.version() < StateVersion.AGENTLESS));
+  boolean dependsOnNewerState(NewSession session) {
+    return this != GIVEN && !otherChecks(session).isEmpty();
   }
 
-  /// The setting has no effect before the state version has the virtual node.
   private boolean isVirtual(NewSession session, StateView state) {
     if (this == GIVEN) {
       return AgentlessNode.hasName(session.node());
@@ -73,7 +69,6 @@ public enum NodeChoice {
     List<String> checks = otherChecks(session);
     return checks.isEmpty()
         ? this == AGENTLESS_AGENT
-            && state.version() >= StateVersion.AGENTLESS
             && SessionValidator.hasTtl(session)
         : checks.stream()
             .anyMatch(

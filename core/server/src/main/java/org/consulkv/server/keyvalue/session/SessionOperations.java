@@ -36,7 +36,7 @@ public final class SessionOperations {
 
     @Override
     public boolean needsCurrentState(Context context) {
-      return choice.dependsOnNewerState(session, context.snapshot());
+      return choice.dependsOnNewerState(session);
     }
 
     @Override

@@ -34,9 +34,8 @@ import org.consulkv.state.session.SessionQueries;
 ///   must also be able to [write the locked keys][LockProtection];
 /// - it may write the sessions of all nodes, as an operator does.
 ///
-/// A session has no stored owner if it was created without ACLs or before state version 4. In the
-/// second case, a leader that has created it [knows the owner][Sessions#ownerOf]. Otherwise the
-/// session belongs to any token that may write the keys that it has locked.
+/// A session has no stored owner if it was created without ACLs or by an old release. It then
+/// belongs to any token that may write the keys that it has locked.
 public final class SessionPermissions {
   /// Bound the size of a session. Beyond them, only a token with the same rules is a successor.
   private static final int MAX_SCOPES = 16;
@@ -143,20 +142,16 @@ public final class SessionPermissions {
     return AgentlessNode.is(context.snapshot(), session.node());
   }
 
-  private static Optional<SessionOwner> ownerOf(Context context, Session session) {
-    return context.capability(Sessions.class).ownerOf(session);
-  }
-
   private static boolean isForeign(Context context, Session session) {
     Caller caller = context.caller();
     return isVirtual(context, session)
         && !isCreator(context, session)
-        && !(ownerOf(context, session).map(owner -> hasScopes(caller, owner)).orElse(true)
+        && !(Optional.ofNullable(session.owner()).map(owner -> hasScopes(caller, owner)).orElse(true)
             && LockProtection.mayWriteLocks(caller, context.snapshot(), session));
   }
 
   private static boolean isCreator(Context context, Session session) {
-    return ownerOf(context, session)
+    return Optional.ofNullable(session.owner())
         .filter(owner -> LockProtection.isCreator(context.caller(), owner))
         .isPresent();
   }

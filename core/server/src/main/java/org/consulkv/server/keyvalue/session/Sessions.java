@@ -2,17 +2,14 @@ package org.consulkv.server.keyvalue.session;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
-import org.consulkv.server.discovery.agentless.VirtualNode;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -21,7 +18,6 @@ import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.server.engine.settings.ServerObserver.Operation;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
@@ -42,12 +38,11 @@ public final class Sessions {
   private final CommandProposer writes;
   private final ServerObserver observer;
   private final Supplier<Snapshot> snapshots;
-  private final VirtualNode virtualNode;
+  private final String datacenter;
   private final RandomSource randomSource;
   private final Duration minTtl;
   private final SessionTimers timers;
   private final PeriodicTask sweep;
-  private final Map<SessionId, SessionOwner> unstoredOwners = new ConcurrentHashMap<>();
   private boolean leads;
   private boolean suspended;
 
@@ -57,7 +52,7 @@ public final class Sessions {
   public Sessions(
       CommandProposer writes,
       Supplier<Snapshot> snapshots,
-      VirtualNode virtualNode,
+      String datacenter,
       Timers timers,
       ExpiryGuard guard,
       RandomSource randomSource,
@@ -67,7 +62,7 @@ public final class Sessions {
     this.observer = observer;
     this.snapshots = snapshots;
     this.randomSource = randomSource;
-    this.virtualNode = virtualNode;
+    this.datacenter = datacenter;
     this.minTtl = minTtl;
     sweep = PeriodicTask.every("session_sweep", timers, SWEEP_INTERVAL, this::sweep);
     this.timers = new SessionTimers(timers, guard, this::expire);
@@ -80,34 +75,19 @@ public final class Sessions {
       NewSession request, Caller caller, CommandProposer proposer) {
     boolean isVirtual = AgentlessNode.hasName(request.node());
     SessionOwner owner = isVirtual ? SessionPermissions.asOwner(caller).orElse(null) : null;
-    boolean storesOwner = snapshots.get().version() >= StateVersion.SESSION_OWNERS;
     Session session;
     try {
-      session = SessionValidator.check(request, unusedId(), storesOwner ? owner : null, minTtl);
+      session = SessionValidator.check(request, unusedId(), owner, minTtl);
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    CompletableFuture<SessionCommand.Create> command =
-        isVirtual
-            ? virtualNode.prepare(session, caller.id())
-            : CompletableFuture.completedFuture(new SessionCommand.Create(session));
-    return command
-        .thenCompose(create -> proposer.propose(create, caller.id()))
+    return proposer
+        .propose(new SessionCommand.Create(session, isVirtual ? datacenter : ""), caller.id())
         .thenApply(outcome -> {
           var _ = expect(outcome, SessionOutcome.Created.class);
-          if (owner != null && !storesOwner) {
-            unstoredOwners.put(session.id(), owner);
-          }
           restart(session);
           return session.id();
         });
-  }
-
-  /// Returns the stored owner. Before the state version has owners, only the leader that has
-  /// created a session knows it.
-  Optional<SessionOwner> ownerOf(Session session) {
-    return Optional.ofNullable(session.owner())
-        .or(() -> Optional.ofNullable(unstoredOwners.get(session.id())));
   }
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
@@ -144,7 +124,6 @@ public final class Sessions {
   /// Stops the timers when another server leads.
   public synchronized void stop() {
     leads = false;
-    unstoredOwners.clear();
     resetTimers();
   }
 
@@ -188,7 +167,6 @@ public final class Sessions {
 
   /// Forgets a session that does not exist any more.
   public void ended(SessionId id) {
-    unstoredOwners.remove(id);
     timers.stop(id);
   }
 
