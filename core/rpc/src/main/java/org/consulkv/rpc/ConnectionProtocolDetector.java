@@ -281,7 +281,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
       // Such an agent reconnects for every call, so the message is rate-limited.
       LOG.atLevel(HandshakeFailures.INCOMING.level(peer, "release 1.x"))
           .addKeyValue("address", peer)
-          .log(Release.REFUSAL_OF_RELEASE_1);
+          .log(Release.REFUSAL_OF_OLD_RELEASE);
     } else if (tls.isEmpty() && unrecognized == TLS_HANDSHAKE) {
       HandshakeFailures.INCOMING.log(peer, "the peer uses TLS, but this agent has no certificate");
     } else {

@@ -117,7 +117,7 @@ class RpcServerTest {
     }
     assertThat(logged.list)
         .extracting(ILoggingEvent::getMessage)
-        .containsOnlyOnce(Release.REFUSAL_OF_RELEASE_1);
+        .containsOnlyOnce(Release.REFUSAL_OF_OLD_RELEASE);
   }
 
   @Test

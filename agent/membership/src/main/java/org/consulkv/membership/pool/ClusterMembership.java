@@ -55,6 +55,7 @@ public final class ClusterMembership implements AutoCloseable {
 
   private final GossipServerDirectory servers;
   private final AgentReleases releases = new AgentReleases();
+  private final OldAgents oldAgents;
   private final MemberEventPublisher events;
   private final String datacenter;
   private final BindingFile file;
@@ -81,6 +82,7 @@ public final class ClusterMembership implements AutoCloseable {
     randomSource = parts.randomSource();
     mayBlock = parts.resources().blocking();
 
+    oldAgents = new OldAgents(name, () -> members(false));
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
     file = BindingFile.of(parts.identity().directory().map(DataDirectory::path), config, mayBlock);
@@ -137,6 +139,7 @@ public final class ClusterMembership implements AutoCloseable {
   private void onPoolEvent(PoolEvent event, boolean inWan) {
     if (!inWan) {
       releases.onPoolEvent(event);
+      oldAgents.onPoolEvent(event);
       binding.onPoolEvent(event);
     }
     servers.onPoolEvent(event, inWan);
@@ -189,6 +192,10 @@ public final class ClusterMembership implements AutoCloseable {
   /// The server ports of HashiCorp Consul's servers that are alive in the LAN pool, by name.
   public Map<String, InetSocketAddress> consulServers() {
     return servers.consulServers();
+  }
+
+  OldAgents oldAgents() {
+    return oldAgents;
   }
 
   /// The releases of HashiCorp Consul's client agents in the LAN pool.

@@ -70,8 +70,8 @@ final class MemberEventPublisher {
         && MemberTags.isForeignServer(member.tags())) {
       log.foreignServer(Pool.toMember(member), inWan);
     }
-    if (event instanceof PoolEvent.Joined(var member) && MemberTags.runsRelease1(member.tags())) {
-      log.agentOfRelease1(Pool.toMember(member));
+    if (event instanceof PoolEvent.Joined(var member) && MemberTags.runsOldRelease(member.tags())) {
+      log.agentOfOldRelease(Pool.toMember(member));
     }
     if (!inWan) {
       if (event instanceof PoolEvent.UnknownLeft(var name)) {
@@ -138,12 +138,12 @@ final class MemberEventPublisher {
                   + " unless you migrate from it");
     }
 
-    void agentOfRelease1(org.consulkv.membership.Member member) {
+    void agentOfOldRelease(org.consulkv.membership.Member member) {
       agent
           .atWarn()
           .addKeyValue("node", member.name())
           .addKeyValue("address", member.address())
-          .log(Release.REFUSAL_OF_RELEASE_1);
+          .log(Release.REFUSAL_OF_OLD_RELEASE);
     }
 
     void log(MemberEvent event, boolean inWan) {

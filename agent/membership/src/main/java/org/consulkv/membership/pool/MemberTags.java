@@ -40,7 +40,7 @@ public final class MemberTags {
   /// The release and the commit of this program. The tag `build` has the version for clients.
   private static final String RELEASE = "ckv";
 
-  /// The version of the protocol on the server port. The releases 1.x lack this tag.
+  /// The version of the protocol on the server port. Release 2.2 refuses an agent without it.
   private static final String PROTOCOL = "ckv_vsn";
 
   /// The latest state version that a server supports.
@@ -187,9 +187,9 @@ public final class MemberTags {
     return announced < StateVersion.FIRST ? StateVersion.OF_PREVIOUS_RELEASE : announced;
   }
 
-  /// Whether the member runs a release 1.x of this program, whose calls this release refuses.
-  static boolean runsRelease1(Map<String, String> tags) {
-    return tags.containsKey(RELEASE) && !tags.containsKey(PROTOCOL);
+  /// Whether the member runs a release of this program that this one refuses.
+  static boolean runsOldRelease(Map<String, String> tags) {
+    return release(tags).isTooOld();
   }
 
   /// Whether the member is a server of HashiCorp Consul.

@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.release.Release;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.membership.pool.MemberCalls.ServerDescription;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 
 /// The call with which an agent asks a server to describe itself. With TLS, only the owner of a
 /// server's certificate can answer it. It needs no token, because gossip has the same data.
@@ -33,11 +35,13 @@ final class ServerDescriptions {
   private ServerDescriptions() {}
 
   /// @param self empty until this server has started its gossip pool
-  static void addMethod(RpcMethods methods, Supplier<Optional<ServerInfo>> self) {
+  static void addMethod(RpcMethods methods, OldAgents old, Supplier<Optional<ServerInfo>> self) {
     methods.on(
         DESCRIBE.name(),
         _ ->
-            self.get()
+            old.areAloneAt(RpcPeer.current().ip())
+ ? CompletableFuture.failedFuture(new RpcException(Reason.REFUSED, Release.REFUSAL_OF_OLD_RELEASE))
+ : self.get()
                 .map(server -> CompletableFuture.completedFuture(encode(server)))
                 .orElseGet(() ->
                     CompletableFuture.failedFuture(

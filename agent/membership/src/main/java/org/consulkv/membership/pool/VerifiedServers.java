@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /// Thousands of client agents must not all call a server that starts. So they trust gossip about a
 /// new server, and about one that is alive at its known address.
 ///
-/// A server of a release 1.x never passes the verification, and gossip about it is not trusted. It
+/// A server of an old release never passes the verification, and gossip about it is not trusted. It
 /// is not expelled from the pool: as an unverified claim, it keeps new servers from bootstrapping
 /// an empty cluster beside the existing one.
 ///
@@ -124,7 +124,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       ClusterMembership cluster, AgentDependencies parts, RpcClient rpc, RpcMethods methods) {
     VerifiedServers servers = start(cluster, parts, rpc, true);
     ServerDescriptions.addMethod(
-        methods.openTo(CallerRole.AGENT), () -> servers.own().flatMap(cluster::withOwnCluster));
+        methods.openTo(CallerRole.AGENT), cluster.oldAgents(), () -> servers.own().flatMap(cluster::withOwnCluster));
     return servers;
   }
 
@@ -200,7 +200,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   /// Accepts a claim that cannot redirect the calls to a known server.
   private void believe(ServerInfo claim) {
     ServerInfo known = verified.get(claim.id());
-    if (!MemberTags.runsRelease1(claim.tags())
+    if (!MemberTags.runsOldRelease(claim.tags())
         && (known == null || (claim.alive() && known.address().equals(claim.address())))) {
       publish(claim.id(), claim);
     }
@@ -262,6 +262,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
             answer.filter(server ->
                 server.id().equals(id)
                     && server.address().equals(address)
+                    && !MemberTags.runsOldRelease(server.tags())
                     && server.datacenter().equals(self.datacenter())))
         .thenCompose(answer ->
             answer.isPresent()
@@ -367,7 +368,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
     return datacenter.equals(self.datacenter())
         ? servers()
         : gossip.servers(datacenter).stream()
-            .filter(server -> !MemberTags.runsRelease1(server.tags()))
+            .filter(server -> !MemberTags.runsOldRelease(server.tags()))
             .toList();
   }
 

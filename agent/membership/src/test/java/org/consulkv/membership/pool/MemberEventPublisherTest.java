@@ -51,10 +51,10 @@ class MemberEventPublisherTest {
   }
 
   @Test
-  void namesTheProcedureOnlyForAnAgentOfRelease1() {
+  void namesTheProcedureOnlyForAnAgentOfAnOldRelease() {
     Map.of(
-            "old", Map.of("role", "node", "ckv", "1.1.0 b1eab545"),
-            "new", Map.of("role", "node", "ckv", "2.0.0 905ebbd1", "ckv_vsn", "2"),
+            "old", Map.of("role", "node", "ckv", "2.1.0 b1eab545", "ckv_vsn", "2"),
+            "new", Map.of("role", "node", "ckv", "2.2.0 905ebbd1", "ckv_vsn", "2"),
             "of-consul", Map.of("role", "node"))
         .forEach((name, tags) ->
             publisher.onPoolEvent(PoolMember.joined(name, "10.0.0.2", tags), false));

@@ -171,12 +171,12 @@ class VerifiedServersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void usesNoServerOfRelease1ButLetsItDelayABootstrap(boolean isServer) {
+  void usesNoServerOfAnOldReleaseButLetsItDelayABootstrap(boolean isServer) {
     servers.close();
     servers = start(isServer);
 
-    announce(PoolMember.of("s2", "10.0.0.2", ofRelease1("dc1"), MemberStatus.ALIVE));
-    gossip.onPoolEvent(PoolMember.joined("s3.dc2", "10.0.0.3", ofRelease1("dc2")), true);
+    announce(PoolMember.of("s2", "10.0.0.2", ofOldRelease("dc1"), MemberStatus.ALIVE));
+    gossip.onPoolEvent(PoolMember.joined("s3.dc2", "10.0.0.3", ofOldRelease("dc2")), true);
     time.advance(ofMinutes(1));
 
     assertThat(servers.servers()).isEmpty();
@@ -190,9 +190,10 @@ class VerifiedServersTest {
     assertThat(servers.servers("dc2")).hasSize(1);
   }
 
-  private static Map<String, String> ofRelease1(String datacenter) {
+  private static Map<String, String> ofOldRelease(String datacenter) {
     Map<String, String> tags = PoolMember.server(datacenter, "id2");
-    tags.put("ckv", "1.1.0 b1eab545");
+    tags.put("ckv", "2.1.0 b1eab545");
+    tags.put("ckv_vsn", "2");
     return tags;
   }
 

@@ -14,10 +14,9 @@ import java.nio.charset.StandardCharsets;
 public record Release(String number, String commit, String date) {
   public static final String PRODUCT = "consul-kv";
 
-  /// The log message for a peer that speaks the protocol of the releases 1.x.
-  public static final String REFUSAL_OF_RELEASE_1 =
-      "refusing an agent of consul-kv 1.x, which uses another protocol; stop all agents, and start"
-          + " the new release on the same data";
+  /// The message for a peer that [is too old][#isTooOld].
+  public static final String REFUSAL_OF_OLD_RELEASE =
+      "refusing an agent of consul-kv 2.1 or earlier; stop all agents of these releases, and start the new release on the same data";
 
   private static final String UNKNOWN = "unknown";
   private static final String UNKNOWN_DATE = "1970-01-01T00:00:00Z";
@@ -56,6 +55,11 @@ public record Release(String number, String commit, String date) {
     } catch (IOException e) {
       throw new UncheckedIOException("failed to read " + RESOURCE, e);
     }
+  }
+
+  /// Whether it is 2.1 or earlier, which cannot run in one cluster with this release (ADR 0703).
+  public boolean isTooOld() {
+    return number.startsWith("1.") || number.startsWith("2.0.") || number.startsWith("2.1.");
   }
 
   /// Such as `consul-kv 1.0.0 (commit 56db3d59)`.
