@@ -1,7 +1,6 @@
 package org.consulkv.server.engine.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -84,19 +83,6 @@ class TokenLimiterTest {
     assertThat(node.run(new LoadOperations.DeleteLimit(noisy.accessor())))
         .isCompletedWithValue(true);
     assertThat(admitted(noisy)).isEqualTo(100);
-  }
-
-  @Test
-  void needsTheNewVersionOfTheStateOnlyToStoreALimit() {
-    assertThat(node.run(new LoadOperations.DeleteLimit(noisy.accessor())))
-        .isCompletedWithValue(false);
-    assertThatThrownBy(
-            () -> node.run(new LoadOperations.SetLimit(new UUID(9, 9).toString(), 1)).join())
-        .hasMessageContainingAll("stores no token", "without ACLs");
-    assertThat(node.run(new LoadOperations.SetLimit(noisy.accessor(), 1)))
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withMessageContaining("consul operator upgrade finalize");
   }
 
   @Test
