@@ -88,7 +88,14 @@ final class EngineComponents implements AutoCloseable {
     jump = new IndexJump(clock, context.cluster());
     upgrade =
         new StateUpgrade(
-            log, store::snapshot, context.pool(), context.calls(), jump, new Replication(config.datacenter(), context.primaryDatacenter()), timers, leaderWait::leaderReady);
+            log,
+            store::snapshot,
+            context.pool(),
+            context.calls(),
+            jump,
+            new Replication(config.datacenter(), context.primaryDatacenter()),
+            timers,
+            leaderWait::leaderReady);
     stamper = new CommandStamper(store::snapshot, clock, dependencies.random(), config.limits());
     store.observeClock(dependencies.unlessLoading(stamper::observe));
     var queue =

@@ -8,8 +8,8 @@ package org.consulkv.state;
 /// proposed.
 public interface Command {
   /// The [StateVersion] that the state must have before this command is proposed: the one that
-  /// introduced the newest feature that it uses. Versions up to that of the previous release need no
-  /// mention, because no command is proposed before the state has that one.
+  /// introduced the newest feature that it uses. Versions up to that of the previous release need
+  /// no mention, because no command is proposed before the state has that one.
   default int requiredVersion() {
     return StateVersion.FIRST;
   }

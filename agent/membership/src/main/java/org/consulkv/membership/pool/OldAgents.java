@@ -26,7 +26,8 @@ final class OldAgents {
 
   void onPoolEvent(PoolEvent event) {
     if ((event instanceof PoolEvent.Joined(var joined) && MemberTags.runsOldRelease(joined.tags()))
-        || (event instanceof PoolEvent.Updated(var updated) && MemberTags.runsOldRelease(updated.tags()))) {
+        || (event instanceof PoolEvent.Updated(var updated)
+            && MemberTags.runsOldRelease(updated.tags()))) {
       hasSeenOne = true;
     }
   }
@@ -38,7 +39,8 @@ final class OldAgents {
     }
     List<Member> there =
         pool.get().stream()
-            .filter(it -> it.status() == ALIVE && it.address().equals(ip) && !it.name().equals(self))
+            .filter(
+                it -> it.status() == ALIVE && it.address().equals(ip) && !it.name().equals(self))
             .toList();
     return !there.isEmpty() && there.stream().allMatch(it -> it.release().isTooOld());
   }

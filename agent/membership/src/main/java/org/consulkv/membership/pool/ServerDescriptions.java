@@ -40,12 +40,13 @@ final class ServerDescriptions {
         DESCRIBE.name(),
         _ ->
             old.areAloneAt(RpcPeer.current().ip())
- ? CompletableFuture.failedFuture(new RpcException(Reason.REFUSED, Release.REFUSAL_OF_OLD_RELEASE))
- : self.get()
-                .map(server -> CompletableFuture.completedFuture(encode(server)))
-                .orElseGet(() ->
-                    CompletableFuture.failedFuture(
-                        new RpcException(Reason.UNREACHABLE, "this server is starting"))));
+                ? CompletableFuture.failedFuture(
+                    new RpcException(Reason.REFUSED, Release.REFUSAL_OF_OLD_RELEASE))
+                : self.get()
+                    .map(server -> CompletableFuture.completedFuture(encode(server)))
+                    .orElseGet(() ->
+                        CompletableFuture.failedFuture(
+                            new RpcException(Reason.UNREACHABLE, "this server is starting"))));
   }
 
   static CompletableFuture<ServerInfo> request(RpcClient rpc, InetSocketAddress server) {

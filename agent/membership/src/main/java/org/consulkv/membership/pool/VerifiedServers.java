@@ -124,7 +124,9 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       ClusterMembership cluster, AgentDependencies parts, RpcClient rpc, RpcMethods methods) {
     VerifiedServers servers = start(cluster, parts, rpc, true);
     ServerDescriptions.addMethod(
-        methods.openTo(CallerRole.AGENT), cluster.oldAgents(), () -> servers.own().flatMap(cluster::withOwnCluster));
+        methods.openTo(CallerRole.AGENT),
+        cluster.oldAgents(),
+        () -> servers.own().flatMap(cluster::withOwnCluster));
     return servers;
   }
 

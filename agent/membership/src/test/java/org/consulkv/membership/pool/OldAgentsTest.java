@@ -22,7 +22,14 @@ class OldAgentsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1.1.0,true", "2.0.0,true", "2.1.3,true", "2.2.0,false", "2.10.0,false", "unknown,false"})
+  @CsvSource({
+    "1.1.0,true",
+    "2.0.0,true",
+    "2.1.3,true",
+    "2.2.0,false",
+    "2.10.0,false",
+    "unknown,false"
+  })
   void refusesTheReleasesBeforeThePreviousOne(String release, boolean isRefused) {
     join("self", "2.3.0", MemberStatus.ALIVE);
     join("a", release, MemberStatus.ALIVE);

@@ -150,7 +150,8 @@ public final class RegistryChoice {
   /// Whether the servers answer a read with these options at once.
   private CompletableFuture<Boolean> isAnswered(QueryOptions options) {
     CompletableFuture<Boolean> answered =
-        cluster.read(new CurrentVersion(), CallOptions.of("", options).withoutHolding())
+        cluster
+            .read(new CurrentVersion(), CallOptions.of("", options).withoutHolding())
             .handle((_, failure) -> failure == null);
     return cluster.router().timers().completeOnTimeout(answered, false, SERVER_WAIT);
   }

@@ -16,7 +16,8 @@ public record Release(String number, String commit, String date) {
 
   /// The message for a peer that [is too old][#isTooOld].
   public static final String REFUSAL_OF_OLD_RELEASE =
-      "refusing an agent of consul-kv 2.1 or earlier; stop all agents of these releases, and start the new release on the same data";
+      "refusing an agent of consul-kv 2.1 or earlier; stop all agents of these releases, and start"
+          + " the new release on the same data";
 
   private static final String UNKNOWN = "unknown";
   private static final String UNKNOWN_DATE = "1970-01-01T00:00:00Z";

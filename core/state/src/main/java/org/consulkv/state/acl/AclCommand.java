@@ -41,8 +41,7 @@ public sealed interface AclCommand extends Command {
   /// Sets the [TokenLimit] of a token, which must exist.
   ///
   /// @param rate 0 removes the limit
-  record LimitToken(AclId accessor, int rate) implements AclCommand {
-  }
+  record LimitToken(AclId accessor, int rate) implements AclCommand {}
 
   /// Removes the tokens that have expired.
   ///

@@ -26,6 +26,5 @@ public sealed interface ActivityCommand extends Command {
   ///
   /// @param startMillis since 1970, as is `endMillis`
   record RecordOverload(String node, long startMillis, long endMillis, String summary)
-      implements ActivityCommand {
-  }
+      implements ActivityCommand {}
 }

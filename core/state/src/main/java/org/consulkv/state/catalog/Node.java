@@ -32,7 +32,16 @@ public record Node(
   }
 
   public Node withId(String newId, String newName) {
-    return new Node(newId, newName, address, datacenter, taggedAddresses, meta, locality, createIndex, modifyIndex);
+    return new Node(
+        newId,
+        newName,
+        address,
+        datacenter,
+        taggedAddresses,
+        meta,
+        locality,
+        createIndex,
+        modifyIndex);
   }
 
   public Node withAddress(String other) {

@@ -21,8 +21,7 @@ public sealed interface ExtendedKvCommand extends Command {
   }
 
   /// Replaces the checks of a key without changing its entry.
-  record Bind(Key key, Binding binding) implements ExtendedKvCommand {
-  }
+  record Bind(Key key, Binding binding) implements ExtendedKvCommand {}
 
   /// Stores results of the own checks of keys that belong to one node.
   ///

@@ -6,7 +6,6 @@ import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;

@@ -315,10 +315,7 @@ public final class ConsulImport {
       report.omit("instances of the service consul", "they are the servers of the old cluster");
     } else if (names.admit("services", service)) {
       services.add(service.name());
-      include(
-          "services",
-          CatalogTables.SERVICES,
-          service);
+      include("services", CatalogTables.SERVICES, service);
     }
   }
 

@@ -91,7 +91,8 @@ public final class ActivityMaintenance {
   private CompletableFuture<Duration> round() {
     Snapshot snapshot = state.get();
     if (snapshot.awaitsVersion() || snapshot.reservation() != null) {
-      return CompletableFuture.completedFuture(snapshot.awaitsVersion() ? START_INTERVAL : INTERVAL);
+      return CompletableFuture.completedFuture(
+          snapshot.awaitsVersion() ? START_INTERVAL : INTERVAL);
     }
     ActivityStatus status = ActivityStatus.of(snapshot, WatchSet.NONE);
     if (!status.retention().equals(retention)) {

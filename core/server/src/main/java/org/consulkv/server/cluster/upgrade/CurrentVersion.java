@@ -9,8 +9,8 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 
-/// The [StateVersion] of the datacenter, which is also the cheapest read of the state. It
-/// needs no permission, because it reveals no data. The version never decreases.
+/// The [StateVersion] of the datacenter, which is also the cheapest read of the state. It needs no
+/// permission, because it reveals no data. The version never decreases.
 public record CurrentVersion() implements Read<Integer> {
   /// Agents of release 2.2 need it to route heartbeats and deregistrations.
   @Override

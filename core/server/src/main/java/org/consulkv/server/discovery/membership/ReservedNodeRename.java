@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Renames an ordinary node that was stored with the name of the [AgentlessNode], in a data
-/// directory or in a snapshot. It keeps its services and checks. As in any rename, its sessions end.
+/// directory or in a snapshot. It keeps its services and checks. As in any rename, its sessions
+/// end.
 ///
 /// The old node is removed last, and the new name depends only on it, so a rename that was
 /// interrupted can be repeated.
@@ -38,7 +39,9 @@ final class ReservedNodeRename {
     }
     String name = "agentless-renamed-" + old.createIndex();
     for (CatalogCommand step : steps(state, old, name)) {
-      done = done.thenCompose(_ -> writes.proposeAsLeader(step)).thenAccept(ReservedNodeRename::requireDone);
+      done =
+          done.thenCompose(_ -> writes.proposeAsLeader(step))
+              .thenAccept(ReservedNodeRename::requireDone);
     }
     return done.thenRun(() ->
         LOG.atWarn()
@@ -52,11 +55,17 @@ final class ReservedNodeRename {
     // Taking the id removes the old node.
     Node copy = old.withId("", name);
     List<CatalogCommand> steps = new ArrayList<>();
-    for (Service service : state.prefix(CatalogTables.SERVICE_ID, Index.nameKey(old.name()), WatchSet.NONE).toList()) {
-      steps.add(new CatalogCommand.Register(copy, false, Optional.of(service.toBuilder().node(name).build()), List.of()));
+    for (Service service :
+        state.prefix(CatalogTables.SERVICE_ID, Index.nameKey(old.name()), WatchSet.NONE).toList()) {
+      steps.add(
+          new CatalogCommand.Register(
+              copy, false, Optional.of(service.toBuilder().node(name).build()), List.of()));
     }
-    for (Check check : state.prefix(CatalogTables.CHECK_ID, Index.nameKey(old.name()), WatchSet.NONE).toList()) {
-      steps.add(new CatalogCommand.Register(copy, false, Optional.empty(), List.of(check.withId(name, check.id()))));
+    for (Check check :
+        state.prefix(CatalogTables.CHECK_ID, Index.nameKey(old.name()), WatchSet.NONE).toList()) {
+      steps.add(
+          new CatalogCommand.Register(
+              copy, false, Optional.empty(), List.of(check.withId(name, check.id()))));
     }
     steps.add(new CatalogCommand.Register(renamed, false, Optional.empty(), List.of()));
     if (old.id().isEmpty()) {
@@ -67,7 +76,8 @@ final class ReservedNodeRename {
 
   private static void requireDone(Outcome outcome) {
     if (outcome instanceof Outcome.Failed failed) {
-      throw ApiException.refused("failed to rename the node " + AgentlessNode.NAME + ": " + failed.message());
+      throw ApiException.refused(
+          "failed to rename the node " + AgentlessNode.NAME + ": " + failed.message());
     }
   }
 }

@@ -44,8 +44,8 @@ import org.consulkv.state.store.Store;
 ///   acknowledged before the barrier was requested. That result comes only from a successful
 ///   [ReplicatedLog#tryReadBarrier], which completes after those writes were applied here. A
 ///   snapshot from before the barrier has no such guarantee.
-/// - That result also waits until [StateUpgrade] has raised the version of a new or old state. Until
-///   then, a follower treats an old state as not loaded.
+/// - That result also waits until [StateUpgrade] has raised the version of a new or old state.
+///   Until then, a follower treats an old state as not loaded.
 /// - A weaker result is returned only if the [QueryOptions] permit it. A stale query whose limit of
 ///   age or minimum index is not met is treated as a default one.
 /// - A stale query does not go back in time. If its sender has seen a later state through another
@@ -265,7 +265,8 @@ public final class ReadBarrier implements ReplicaStatus {
   /// empty, as in a new cluster.
   private boolean hasState() {
     Snapshot state = store.snapshot();
-    return (log.health().startup().hasState() && (!state.awaitsVersion() || state.isNew())) || log.leads();
+    return (log.health().startup().hasState() && (!state.awaitsVersion() || state.isNew()))
+        || log.leads();
   }
 
   @Override

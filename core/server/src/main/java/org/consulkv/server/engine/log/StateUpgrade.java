@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 /// The decision waits for [#start]. Until then the state of a new leader may be empty only because
 /// it is still being replayed, and an upgraded cluster would be taken for a new one.
 ///
-/// **A state of an old release** gets [StateVersion#OF_PREVIOUS_RELEASE] in the same way. That needs
-/// only a majority: no server is asked, and no data prevents it.
+/// **A state of an old release** gets [StateVersion#OF_PREVIOUS_RELEASE] in the same way. That
+/// needs only a majority: no server is asked, and no data prevents it.
 ///
 /// **Any other cluster** keeps its version until an operator finalizes the upgrade, which calls
 /// [#raise]. This prevents a downgrade, so each server is asked, and one that does not answer
@@ -125,7 +125,11 @@ public final class StateUpgrade {
     this.replication = replication;
     this.initialized = initialized;
     firstCommand =
-        new PeriodicTask("first_command", timers, Backoff.EVERY_SECOND, _ -> initialize().thenApply(_ -> PeriodicTask.UNTIL_WOKEN));
+        new PeriodicTask(
+            "first_command",
+            timers,
+            Backoff.EVERY_SECOND,
+            _ -> initialize().thenApply(_ -> PeriodicTask.UNTIL_WOKEN));
   }
 
   /// Starts when this server has become the leader, and has applied all earlier entries.
@@ -171,7 +175,9 @@ public final class StateUpgrade {
     CompletableFuture<?> marked =
         markers.isEmpty()
             ? CompletableFuture.completedFuture(null)
-            : log.propose(CommandCodec.automatic(CommandCodec.encode(new ConfigCommand.Replicate(markers, List.of()))));
+            : log.propose(
+                CommandCodec.automatic(
+                    CommandCodec.encode(new ConfigCommand.Replicate(markers, List.of()))));
     return marked
         .thenCompose(_ -> proposeVersion(StateVersion.OF_PREVIOUS_RELEASE))
         .thenRun(() ->
@@ -280,13 +286,12 @@ public final class StateUpgrade {
             + ". When all servers are upgraded, run \"consul operator upgrade finalize\"");
   }
 
-  /// Raises the version. Fails with [ErrorKind#CONFLICT] if a server prevents that, and
-  /// otherwise with [ErrorKind#NO_LEADER] on a follower.
+  /// Raises the version. Fails with [ErrorKind#CONFLICT] if a server prevents that, and otherwise
+  /// with [ErrorKind#NO_LEADER] on a follower.
   ///
   /// @param servers the result of [#askServers]
   public CompletableFuture<Void> raise(int version, List<Support> servers) {
-    List<String> obstacles =
-        servers.stream().flatMap(it -> it.obstacle(version).stream()).toList();
+    List<String> obstacles = servers.stream().flatMap(it -> it.obstacle(version).stream()).toList();
     if (!obstacles.isEmpty()) {
       return CompletableFuture.failedFuture(
           new ApiException(

@@ -27,8 +27,8 @@ public final class WriteAttempts {
     this.cluster = cluster;
   }
 
-  /// The position for a new attempt; [TermPosition#NONE] while the state is not valid, or
-  /// awaits its version.
+  /// The position for a new attempt; [TermPosition#NONE] while the state is not valid, or awaits
+  /// its version.
   public TermPosition position() {
     long term = term();
     return term == 0

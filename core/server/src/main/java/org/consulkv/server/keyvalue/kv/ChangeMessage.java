@@ -31,7 +31,8 @@ public final class ChangeMessage {
     if (!HistoryQueries.isEnabled(state)) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST,
-          "Nothing was changed: a message needs the key history: set kv_history.enabled on the servers, or omit the message");
+          "Nothing was changed: a message needs the key history: set kv_history.enabled on the"
+              + " servers, or omit the message");
     }
     return message;
   }

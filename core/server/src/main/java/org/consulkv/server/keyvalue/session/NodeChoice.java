@@ -68,8 +68,7 @@ public enum NodeChoice {
     }
     List<String> checks = otherChecks(session);
     return checks.isEmpty()
-        ? this == AGENTLESS_AGENT
-            && SessionValidator.hasTtl(session)
+        ? this == AGENTLESS_AGENT && SessionValidator.hasTtl(session)
         : checks.stream()
             .anyMatch(
                 id -> exists(state, AgentlessNode.NAME, id) && !exists(state, session.node(), id));

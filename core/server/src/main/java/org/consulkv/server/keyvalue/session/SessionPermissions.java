@@ -146,7 +146,9 @@ public final class SessionPermissions {
     Caller caller = context.caller();
     return isVirtual(context, session)
         && !isCreator(context, session)
-        && !(Optional.ofNullable(session.owner()).map(owner -> hasScopes(caller, owner)).orElse(true)
+        && !(Optional.ofNullable(session.owner())
+                .map(owner -> hasScopes(caller, owner))
+                .orElse(true)
             && LockProtection.mayWriteLocks(caller, context.snapshot(), session));
   }
 

@@ -55,8 +55,7 @@ class TokenLimiterTest {
   /// The reserve of a token that is limited to one request per second.
   private static final int RESERVE = 10;
 
-  private final TestServer node =
-      new TestServer();
+  private final TestServer node = new TestServer();
   private final TokenLimiter limiter = new TokenLimiter(node.store::snapshot, node.time);
   private final Caller noisy = caller(1);
   private final Caller other = caller(2);

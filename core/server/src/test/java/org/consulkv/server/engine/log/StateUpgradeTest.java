@@ -54,8 +54,8 @@ import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
@@ -79,7 +79,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StateUpgradeTest {
   private static final Command NEW =
-      new TxnCommand(List.of(new TxnOp.KvOp(KvVerb.CHECK_UNLOCKED, Key.of("k"), Bytes.EMPTY, 0, 0, "", Duration.ZERO)));
+      new TxnCommand(
+          List.of(
+              new TxnOp.KvOp(
+                  KvVerb.CHECK_UNLOCKED, Key.of("k"), Bytes.EMPTY, 0, 0, "", Duration.ZERO)));
   private static final int PREVIOUS = StateVersion.OF_PREVIOUS_RELEASE;
 
   private static final int LATEST = StateVersion.latest();
@@ -220,7 +223,8 @@ class StateUpgradeTest {
     Server server = startOnOldState();
     assertThat(execute(server, new UpgradeOperations.Status()).join().canFinalize()).isTrue();
 
-    assertThat(execute(server, new Finalize())).isCompletedWithValue(new Finalized(PREVIOUS, LATEST));
+    assertThat(execute(server, new Finalize()))
+        .isCompletedWithValue(new Finalized(PREVIOUS, LATEST));
     assertThat(store.snapshot().version()).isEqualTo(LATEST);
 
     versions.remove("s2");
@@ -247,9 +251,36 @@ class StateUpgradeTest {
   @ValueSource(ints = {1, 2, 3, 4})
   void raisesAnOldStateThatHasTheReservedNameWithoutAskingAnyServer(int version) {
     log.addPeer("silent", true);
-    Node node = new Node(new UUID(1, 1).toString(), AgentlessNode.NAME, "10.0.0.7", "dc1", null, null, Locality.NONE, 0, 0);
+    Node node =
+        new Node(
+            new UUID(1, 1).toString(),
+            AgentlessNode.NAME,
+            "10.0.0.7",
+            "dc1",
+            null,
+            null,
+            Locality.NONE,
+            0,
+            0);
     Service web = Service.of(node.name(), "web1", "web", 80);
-    Check check = new Check(node.name(), "c", "c", "passing", "", "", "web1", "web", null, "", "", "", 0, Check.Definition.NONE, 0, 0);
+    Check check =
+        new Check(
+            node.name(),
+            "c",
+            "c",
+            "passing",
+            "",
+            "",
+            "web1",
+            "web",
+            null,
+            "",
+            "",
+            "",
+            0,
+            Check.Definition.NONE,
+            0,
+            0);
     apply(new CatalogCommand.Register(node, false, Optional.of(web), List.of(check)));
     apply(new Command.RaiseVersion(version));
 
@@ -259,9 +290,18 @@ class StateUpgradeTest {
     assertThat(state.version()).isEqualTo(PREVIOUS);
     assertThat(AgentlessNode.conflictingNode(state)).isEmpty();
     String name = "agentless-renamed-2";
-    assertThat(state.first(CatalogTables.NODE_NAME, name, WatchSet.NONE).map(Node::id)).contains(node.id());
-    assertThat(state.first(CatalogTables.SERVICE_ID, new NodeScopedId(name, "web1"), WatchSet.NONE).map(Service::port)).contains(80);
-    assertThat(state.first(CatalogTables.CHECK_ID, new NodeScopedId(name, "c"), WatchSet.NONE).map(Check::status)).contains("passing");
+    assertThat(state.first(CatalogTables.NODE_NAME, name, WatchSet.NONE).map(Node::id))
+        .contains(node.id());
+    assertThat(
+            state
+                .first(CatalogTables.SERVICE_ID, new NodeScopedId(name, "web1"), WatchSet.NONE)
+                .map(Service::port))
+        .contains(80);
+    assertThat(
+            state
+                .first(CatalogTables.CHECK_ID, new NodeScopedId(name, "c"), WatchSet.NONE)
+                .map(Check::status))
+        .contains("passing");
   }
 
   @Test
@@ -351,7 +391,14 @@ class StateUpgradeTest {
           }
         };
     return new StateUpgrade(
-        slow, store::snapshot, pool, new Reports(), new IndexJump(time, () -> ""), new Replication("dc1", ""), time, () -> {});
+        slow,
+        store::snapshot,
+        pool,
+        new Reports(),
+        new IndexJump(time, () -> ""),
+        new Replication("dc1", ""),
+        time,
+        () -> {});
   }
 
   @Test
