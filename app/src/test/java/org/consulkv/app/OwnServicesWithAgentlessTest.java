@@ -106,7 +106,7 @@ class OwnServicesWithAgentlessTest {
   }
 
   @Test
-  void ownServicesAnswerBeforeTheAgentHasLearnedTheStateVersion() throws IOException {
+  void ownServicesAnswerBeforeAnyServerHasAnswered() throws IOException {
     server.stop();
     assertOwnServicesAnswer();
   }

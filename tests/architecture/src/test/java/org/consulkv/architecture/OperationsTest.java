@@ -78,7 +78,7 @@ class OperationsTest {
               "reports the state of components to consul doctor"),
           entry(
               "runtime.diagnostics.OverloadRows",
-              "reports the callers of its own server, once the state version allows it"),
+              "reports the callers of its own server"),
           entry("telemetry.server.LeaderContactMetrics", "reports autopilot's view as metrics"),
           entry(
               "runtime.server.GracefulShutdown",

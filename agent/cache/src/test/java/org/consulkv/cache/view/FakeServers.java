@@ -55,6 +55,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
@@ -110,12 +111,19 @@ public final class FakeServers implements RpcClient, ServerDirectory {
 
   private boolean isAnswering;
 
-  private final Store committed = new Store();
+  private final Store committed = newStore();
   private final List<Bytes> log = new ArrayList<>();
 
   public FakeServers() {
     states.add(committed.snapshot());
     Stream.of("a", "b", "c").forEach(name -> members.add(new Member(name)));
+  }
+
+  private static Store newStore() {
+    var store = new Store();
+    var raise = new Command.RaiseVersion(StateVersion.OF_PREVIOUS_RELEASE);
+    var _ = store.apply(List.of(CommandCodec.encode(raise)));
+    return store;
   }
 
   public void commit(Command command) {
@@ -190,7 +198,7 @@ public final class FakeServers implements RpcClient, ServerDirectory {
     private final Set<CompletableFuture<Bytes>> open =
         Collections.synchronizedSet(new LinkedHashSet<>());
     private final Map<Integer, Bytes> replaced = new HashMap<>();
-    private Store store = new Store();
+    private Store store = newStore();
     private DirectLog<Outcome> replica = new DirectLog<>(store);
     private RpcMethods methods = new RpcMethods();
     private int applied;
@@ -204,7 +212,7 @@ public final class FakeServers implements RpcClient, ServerDirectory {
     /// Loses its connections and all that it has not stored.
     void restart() {
       dropConnection(Duration.ZERO);
-      store = new Store();
+      store = newStore();
       replica = new DirectLog<>(store);
       replica.nameLeader("leader");
       replica.beforeBarrier(this::catchUp);

@@ -21,8 +21,6 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.WatchSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Decides how the catalog has to change to match the pool:
 ///
@@ -41,8 +39,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threading: confined to its owner.
 final class MembershipPolicy {
-  private static final Logger LOG = LoggerFactory.getLogger(MembershipPolicy.class);
-
   /// How long the pool may take to report a change to this server.
   private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -85,7 +81,7 @@ final class MembershipPolicy {
 
   /// Returns the commands that make the catalog match the pool.
   List<CatalogCommand> changes(StateView view, List<ClusterMember> members, long nowNanos) {
-    Map<String, ClusterMember> byName = byName(view, members);
+    Map<String, ClusterMember> byName = byName(members);
     countClientAgents(view, byName.values());
     List<CatalogCommand> changes = new ArrayList<>();
     Set<String> departed = new HashSet<>();
@@ -155,7 +151,7 @@ final class MembershipPolicy {
 
   /// Names that differ only in case are one node. If there are several, the member that is alive
   /// wins.
-  private static Map<String, ClusterMember> byName(StateView view, List<ClusterMember> members) {
+  private static Map<String, ClusterMember> byName(List<ClusterMember> members) {
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     for (ClusterMember member : members) {
       if (FoldedName.problem("node_name", member.name()).isPresent()
