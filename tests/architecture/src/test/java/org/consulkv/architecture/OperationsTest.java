@@ -76,9 +76,7 @@ class OperationsTest {
           entry(
               "runtime.diagnostics.DiagnosticsCollector",
               "reports the state of components to consul doctor"),
-          entry(
-              "runtime.diagnostics.OverloadRows",
-              "reports the callers of its own server"),
+          entry("runtime.diagnostics.OverloadRows", "reports the callers of its own server"),
           entry("telemetry.server.LeaderContactMetrics", "reports autopilot's view as metrics"),
           entry(
               "runtime.server.GracefulShutdown",
