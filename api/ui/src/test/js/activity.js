@@ -156,19 +156,18 @@ export function activityTests() {
     await page.waitForURL(/node=host&until=/);
   });
 
-  for (const [body, advice] of [
-    ["The activity log is disabled: set activity.enabled on the servers", "activity { enabled = true }"],
-    ["The activity log is off until the upgrade is finalized", "consul operator upgrade finalize"],
-  ]) {
-    browserTest(`advises ${advice} if the log is off`, async (page, test) => {
-      await replaceResponse(page, test, { status: 400, body });
-      for (const route of ["activity", "overview"]) {
-        await visit(page, route);
-        await see(page, advice);
-      }
-      await see(page, "certificate has expired");
+  browserTest("says how to switch the log on", async (page, test) => {
+    await replaceResponse(page, test, {
+      status: 400,
+      headers: { "X-Consul-Error-Kind": "disabled" },
+      body: "any text",
     });
-  }
+    for (const route of ["activity", "overview"]) {
+      await visit(page, route);
+      await see(page, "activity { enabled = true }");
+    }
+    await see(page, "certificate has expired");
+  });
 
   anonymousTest("names the rules that a token lacks if it sees no activity", async (page) => {
     await useToken(page, await agent.token("no-activity", 'key "unused" { policy = "read" }'));

@@ -109,8 +109,8 @@ export function historyTests() {
   });
 
   browserTest("says how to switch the history on", async (page, test) => {
-    const body = "History is disabled: set kv_history.enabled on the servers";
-    await page.route("**/v1/kv-history/**", (route) => route.fulfill({ status: 400, body }));
+    const headers = { "X-Consul-Error-Kind": "disabled" };
+    await page.route("**/v1/kv-history/**", (route) => route.fulfill({ status: 400, headers, body: "any text" }));
     test.after(() => page.unrouteAll());
     for (const route of ["kv/shop/?tab=changes", "kv/shop/payments/version/edit?tab=history"]) {
       await visit(page, route);

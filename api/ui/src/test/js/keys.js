@@ -167,7 +167,8 @@ export function keyTests() {
     assert.equal(await page.getByText("cannot be undone").count(), 0);
     await picture(page, "delete");
     await press(page, "Cancel");
-    await page.route("**/v1/kv-history/**", (route) => route.fulfill({ status: 400, body: "History is disabled" }));
+    const headers = { "X-Consul-Error-Kind": "disabled" };
+    await page.route("**/v1/kv-history/**", (route) => route.fulfill({ status: 400, headers, body: "any text" }));
     test.after(() => page.unrouteAll());
     await press(page, "Delete");
     await see(page, "It cannot be undone");

@@ -63,27 +63,14 @@ export function axisStart(log, start, end, firstEvent = end) {
  */
 export function loadedLog(live, show) {
   if (live.error?.kind === "disabled") {
-    const advice = "To record failures and elections, set this on each server and restart them one by one:";
-    return off(advice, "activity { enabled = true }");
+    return html`<div class="card empty">
+      <strong>The activity log is off</strong>
+      <p>To record failures and elections, set this on each server and restart them one by one:</p>
+      <pre class="output">activity { enabled = true }</pre>
+    </div>`;
   }
-  if (live.error?.kind === "upgrade-pending") {
-    const advice = "It starts when the upgrade is finalized. That prevents a downgrade of the servers:";
-    return off(advice, "consul operator upgrade finalize");
-  }
-  return loaded(
-    live,
-    show,
-    off("The servers need release 2.1 or later. After their upgrade, run:", "consul operator upgrade finalize"),
-  );
+  return loaded(live, show);
 }
-
-/** @type {(advice: string, code: string) => import("lit").TemplateResult<1>} */
-const off = (advice, code) =>
-  html`<div class="card empty">
-    <strong>The activity log is off</strong>
-    <p>${advice}</p>
-    <pre class="output">${code}</pre>
-  </div>`;
 
 /** @param {Record<string, string>} params */
 export const activityLink = (params) => `${link("activity")}?${new URLSearchParams(params)}`;

@@ -13,19 +13,6 @@ import { agent, cluster, prefers, token } from "./state.js";
  * @property {AbortSignal} [signal]
  */
 
-/**
- * The kinds of the errors that servers of release 2.1 report without one. No other code knows the texts of errors.
- * @type {[RegExp, string][]}
- */
-const OLDER_ERRORS = [
-  [/no server can check the token/, "unverified-token"],
-  [/Permission denied/, "forbidden"],
-  [/ACL not found/, "unknown-token"],
-  [/UUID must be/, "refused"],
-  [/^(History|The activity log) is disabled|Connect must be enabled/, "disabled"],
-  [/^The activity log is off until/, "upgrade-pending"],
-];
-
 /** Repeating a request does not help after these, although some have status 500. */
 const LASTING_KINDS = ["bad-request", "disabled", "forbidden", "refused", "unknown-token"];
 
@@ -43,7 +30,7 @@ export class ApiError extends Error {
     super(message || `The agent responded with status ${status}.`);
     this.status = status;
     this.needs = needs;
-    this.kind = kind ?? (status === 404 ? "not-found" : OLDER_ERRORS.find(([text]) => text.test(message))?.[1]);
+    this.kind = kind ?? (status === 404 ? "not-found" : undefined);
     this.isDenied = this.kind === "forbidden" || this.kind === "unverified-token";
     this.isUnknownToken = this.kind === "unknown-token";
     this.isTemporary = (status === 0 || status === 429 || status >= 500) && !LASTING_KINDS.includes(this.kind ?? "");
