@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.ports.StartingOutput;
-import org.consulkv.state.outage.OutageNote;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -183,20 +182,6 @@ class OutageRoutesTest {
 
     kill("web");
     assertThat(down()).containsExactly("db", "web");
-  }
-
-  @Test
-  void noClientCanSeeOrChangeADismissal() {
-    kill("web");
-    dismiss(MANAGEMENT, "service=web");
-    String path = "/v1/query/" + OutageNote.all(api.server.store().snapshot()).getFirst().id();
-
-    assertThat(send("GET", "query", "")).isEqualTo("[]");
-    assertThat(api.send(MANAGEMENT, "GET", path, "").status()).isEqualTo(404);
-    assertThat(api.send(MANAGEMENT, "GET", path + "/execute", "").status()).isEqualTo(404);
-    assertThat(api.send(MANAGEMENT, "PUT", path, "{\"Service\":{\"Service\":\"x\"}}").status())
-        .isNotEqualTo(200);
-    assertThat(api.send(MANAGEMENT, "DELETE", path, "").status()).isNotEqualTo(200);
   }
 
   @Test

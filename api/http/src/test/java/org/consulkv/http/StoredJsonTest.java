@@ -30,6 +30,7 @@ import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.activity.Dismissal;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
@@ -106,6 +107,7 @@ class StoredJsonTest {
           CheckHistory.TABLE,
           Activity.TABLE,
           ActivityStatus.TABLE,
+          Dismissal.TABLE,
           // Private keys; responses are computed from the certificates.
           CaTable.TABLE,
           ServiceCaTable.TABLE,

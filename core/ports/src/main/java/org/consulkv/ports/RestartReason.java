@@ -4,7 +4,7 @@ package org.consulkv.ports;
 /// change of configuration. Only that command ends this maintenance, so it must not hide the
 /// failure of the check `service:ID`, which shows that the command itself has died.
 ///
-/// Servers recognize the text when they apply the log, so it must never change.
+/// The agent that gets this reason gives the check of the maintenance mode the type `restart`.
 public final class RestartReason {
   public static final String TEXT = "Restarting for a change of configuration";
 

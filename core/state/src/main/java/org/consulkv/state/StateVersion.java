@@ -69,6 +69,12 @@ public final class StateVersion {
   /// access. Since 2.3.0.
   public static final int ACCESS_INDEXES = 5;
 
+  /// Dismissed outages have a table. Since 2.3.0.
+  public static final int DISMISSALS = 5;
+
+  /// The type of its check marks the maintenance mode of a restart for a change. Since 2.3.0.
+  public static final int RESTART_TYPE = 5;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
   /// versions only load: their logs are replayed, and the leader raises them to this one.

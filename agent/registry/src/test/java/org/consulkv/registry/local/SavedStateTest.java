@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,19 @@ class SavedStateTest {
         restarted(Definitions.NONE).state.check(Check.NODE_MAINTENANCE).orElseThrow();
     assertThat(check.check().notes()).isEqualTo("new disks");
     assertThat(check.check().type()).isEqualTo("maintenance");
+  }
+
+  @Test
+  void restoresTheMaintenanceModeOfARestartForAChange() {
+    SimulatedAgent before = agent();
+    before.service("{\"Name\":\"web\"}");
+    before.registrations.maintainService("web", true, RestartReason.TEXT, "");
+
+    LocalCheck check =
+        restarted(Definitions.NONE).state.check(Check.SERVICE_MAINTENANCE + "web").orElseThrow();
+
+    assertThat(check.check().type()).isEqualTo(Check.RESTART);
+    assertThat(check.definition()).isNull();
   }
 
   @Test

@@ -28,6 +28,10 @@ public final class ActivityApply {
           edit(txn, log -> log.prune(upToMillis, limit));
       case ActivityCommand.RecordServers servers -> edit(txn, log -> recordServers(log, servers));
       case ActivityCommand.RecordOverload overload -> record(txn, transitionOf(overload));
+      case ActivityCommand.Dismiss(var removal) ->
+          txn.put(Dismissal.TABLE, new Dismissal(removal, txn.index()));
+      case ActivityCommand.DeleteDismissal(long id) ->
+          txn.first(Dismissal.ID, id).ifPresent(row -> txn.remove(Dismissal.TABLE, row));
     }
     return new Done();
   }

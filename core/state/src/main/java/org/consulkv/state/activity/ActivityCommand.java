@@ -1,8 +1,9 @@
 package org.consulkv.state.activity;
 
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 
-/// A command of the leader for the activity log. All other rows are effects of other commands.
+/// A command for the activity log or its dismissals. Most rows are effects of other commands.
 public sealed interface ActivityCommand extends Command {
 
   /// Changes the limits, or deletes the log.
@@ -19,6 +20,22 @@ public sealed interface ActivityCommand extends Command {
       implements ActivityCommand {
     public RecordServers(Servers servers, long leaderlessMillis) {
       this(servers, leaderlessMillis, "");
+    }
+  }
+
+  /// Stores a [Dismissal].
+  record Dismiss(Activity removal) implements ActivityCommand {
+    @Override
+    public int requiredVersion() {
+      return StateVersion.DISMISSALS;
+    }
+  }
+
+  /// Deletes a [Dismissal], if it exists.
+  record DeleteDismissal(long removalId) implements ActivityCommand {
+    @Override
+    public int requiredVersion() {
+      return StateVersion.DISMISSALS;
     }
   }
 

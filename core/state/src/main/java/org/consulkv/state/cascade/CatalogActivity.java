@@ -2,7 +2,6 @@ package org.consulkv.state.cascade;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.ports.RestartReason;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.ActivityApply;
@@ -13,6 +12,7 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.outage.Version4;
 import org.consulkv.state.radix.WatchSet;
 
 /// Decides which changes of checks and instances get a row in the activity log, and which of these
@@ -84,9 +84,11 @@ final class CatalogActivity {
   /// A restart for a change excuses the probes of the program, but not the death of the command
   /// that would end the maintenance.
   private static boolean excuses(Transaction txn, Check maintenance, Check check) {
-    return txn.version() < StateVersion.RESTART_MAINTENANCE
-        || !maintenance.notes().equals(RestartReason.TEXT)
-        || !check.id().equals("service:" + maintenance.serviceId());
+    boolean isRestart =
+        txn.version() >= StateVersion.RESTART_TYPE
+            ? maintenance.type().equals(Check.RESTART)
+            : txn.version() >= StateVersion.RESTART_MAINTENANCE && Version4.isRestart(maintenance);
+    return !isRestart || !check.id().equals("service:" + maintenance.serviceId());
   }
 
   private static Optional<Check> find(Transaction txn, String node, String id) {

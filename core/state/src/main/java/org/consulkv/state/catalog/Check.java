@@ -48,6 +48,9 @@ public record Check(
   /// Precedes the service's id in the id of the check that puts a service in maintenance mode.
   public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
+  /// The type of that check while `consul services run` restarts its program for a change.
+  public static final String RESTART = "restart";
+
   /// How the check is run, for external monitors. Servers only store it.
   ///
   /// @param header null if not given

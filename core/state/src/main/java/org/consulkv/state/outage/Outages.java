@@ -49,9 +49,8 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
     // Dismissals come first, because they make the copies of their outages obsolete. One stays
     // while another key hides its outage, which would otherwise return when that key leaves.
     List<OutageNote> obsolete = new ArrayList<>();
-    for (OutageNote.Type type : List.of(OutageNote.Type.DISMISSAL, OutageNote.Type.COPY)) {
-      boolean isDismissal = type == OutageNote.Type.DISMISSAL;
-      for (OutageNote note : notes.stream().filter(it -> it.type() == type).toList()) {
+    for (boolean isDismissal : List.of(true, false)) {
+      for (OutageNote note : notes.stream().filter(it -> it.isDismissal() == isDismissal).toList()) {
         Outage outage = (isDismissal ? removed : present).get(note.outage().name());
         if (outage == null || note.outage().precedes(outage.removal())) {
           obsolete.add(note);
@@ -78,7 +77,7 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
                 ? ActivityStatus.of(state, WatchSet.NONE).dropped().id()
                 : 0);
     notes.stream()
-        .filter(note -> note.type() == OutageNote.Type.COPY)
+        .filter(note -> !note.isDismissal())
         .forEach(note -> removals.assume(note.outage()));
     Activity.after(state, 0, WatchSet.NONE).forEachRemaining(removals::add);
     return removals;

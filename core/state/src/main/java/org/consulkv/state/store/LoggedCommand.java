@@ -10,6 +10,8 @@ import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.SyncCommand;
+import org.consulkv.state.outage.Version4;
+import org.consulkv.state.query.QueryOutcome;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreOutcome;
 import org.consulkv.state.restore.UploadDecoder;
@@ -39,12 +41,20 @@ record LoggedCommand(Command command, Stamp stamp, Bytes encoded) {
   Outcome apply(Transaction txn, HistoryUsage usage, UploadDecoder upload) {
     if (command instanceof Command.RaiseVersion raise) {
       txn.raiseVersion(raise.version());
+      if (Version4.needsConversion(txn)) {
+        txn.beginCommand(); // rows never change without an index
+        Version4.convert(txn);
+      }
       return new Outcome.VersionRaised();
     }
     begin(txn);
     Outcome outcome = ProbeGuard.apply(txn, usage, upload, command);
     if (outcome instanceof RestoreOutcome.Restored) {
       usage.clear();
+    }
+    if ((outcome instanceof RestoreOutcome.Restored || outcome instanceof QueryOutcome.Stored)
+        && Version4.needsConversion(txn)) {
+      Version4.convert(txn);
     }
     if (txn.reservation() == null) {
       Command content = command instanceof AuthorizedCommand it ? it.command() : command;

@@ -5,6 +5,7 @@ import org.consulkv.state.Schema;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.activity.Dismissal;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
@@ -74,7 +75,8 @@ public final class Tables {
               CheckDependent.TABLE,
               Activity.TABLE,
               ActivityStatus.TABLE,
-              Claim.TABLE));
+              Claim.TABLE,
+              Dismissal.TABLE));
 
   private Tables() {}
 }

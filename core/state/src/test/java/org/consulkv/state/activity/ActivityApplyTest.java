@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.GraceOutput;
-import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
@@ -35,6 +34,8 @@ import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ActivityApplyTest {
   private TestStore driver = new TestStore();
@@ -142,18 +143,23 @@ class ActivityApplyTest {
             "check critical>critical (still critical after maintenance: refused)!");
   }
 
-  @Test
-  void aRestartForAChangeExcusesProbesButNotTheDeathOfItsSupervisor() {
+  @ParameterizedTest
+  @CsvSource({
+    "4, maintenance, Restarting for a change of configuration",
+    "5, restart, any words"
+  })
+  void aRestartForAChangeExcusesProbesButNotTheDeathOfItsSupervisor(
+      int version, String type, String notes) {
+    driver = new TestStore(version);
     startHealthy();
     Check process = TestStore.check("n", "service:web-1", "web-1", PASSING);
     driver.register("n", process);
     String id = Check.SERVICE_MAINTENANCE + "web-1";
     var none = Check.Definition.NONE;
-    String notes = RestartReason.TEXT;
 
     driver.register(
         "n",
-        new Check("n", id, "m", CRITICAL, notes, "", "web-1", "", null, "", "", "", 0, none, 0, 0));
+        new Check("n", id, "m", CRITICAL, notes, "", "web-1", "", null, type, "", "", 0, none, 0, 0));
     report(CRITICAL, "refused");
     driver.register("n", process.withResult(CRITICAL, "lost"));
     driver.apply(new CatalogCommand.Deregister("n", "", id));

@@ -27,6 +27,7 @@ import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.activity.Dismissal;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckDependent;
@@ -76,6 +77,7 @@ public final class ConsulExport {
           AgentlessNode.TABLE,
           CheckDependent.TABLE,
           Claim.TABLE,
+          Dismissal.TABLE,
           KvTable.REAPED,
           ReapedFolders.TABLE,
           SyncTable.TABLE,

@@ -24,6 +24,7 @@ import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
 import org.consulkv.state.outage.OutageNote;
 import org.consulkv.state.outage.Outages;
+import org.consulkv.state.outage.Version4;
 import org.consulkv.state.radix.WatchSet;
 
 /// The leader's part in outages: deletes obsolete [notes][OutageNote], and protects outages from a
@@ -94,7 +95,7 @@ public final class OutageMaintenance {
 
     Set<OutageNote> surplus = new LinkedHashSet<>(outages.obsoleteNotes());
     for (OutageNote note : notes) {
-      if (note.type() == OutageNote.Type.COPY
+      if (!note.isDismissal()
           && !surplus.contains(note)
           && uncopied.remove(note.outage().name()) == null) {
         surplus.add(note);
@@ -104,7 +105,7 @@ public final class OutageMaintenance {
     List<Command> commands = new ArrayList<>();
     for (Outage outage :
         FairSelection.of(List.copyOf(uncopied.values()), needsCopies ? BATCH : 0)) {
-      commands.add(OutageNote.of(OutageNote.Type.COPY, outage, random).put());
+      commands.add(Version4.put(false, outage, random));
     }
     surplus.stream().limit(BATCH).forEach(note -> commands.add(note.delete()));
     return commands;

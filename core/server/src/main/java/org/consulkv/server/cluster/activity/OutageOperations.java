@@ -158,9 +158,8 @@ public final class OutageOperations {
     }
 
     private static CompletableFuture<Boolean> store(Context context, Outage outage) {
-      var note = OutageNote.of(OutageNote.Type.DISMISSAL, outage, context.random());
       return context
-          .propose(note.put())
+          .propose(OutageNote.dismiss(context.snapshot(), outage, context.random()))
           .thenApply(outcome -> {
             if (outcome instanceof Outcome.Failed failed) {
               throw new ApiException(ErrorKind.REFUSED, failed.message());

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.server.discovery.conflict.InstanceHolders;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -53,7 +54,7 @@ public final class Maintenance {
         service == null ? "" : service.id(),
         service == null ? "" : service.name(),
         service == null ? null : service.tags(),
-        "maintenance",
+        service != null && reason.equals(RestartReason.TEXT) ? Check.RESTART : "maintenance",
         "",
         "",
         0,

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.capacity;
 import java.util.List;
 import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigCommand;
@@ -50,6 +51,7 @@ enum MemoryDemand {
           CoordinateCommand.Update _,
           SessionCommand.Create _,
           QueryCommand.Put _,
+          ActivityCommand.Dismiss _,
           AclCommand.Update _ ->
           UPKEEP;
       default -> NONE;

@@ -27,13 +27,13 @@ import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
 import org.consulkv.state.outage.OutageNote;
 import org.consulkv.state.outage.Outages;
+import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -117,7 +117,7 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = 4)
+  @ValueSource(ints = {4, 5})
   void anOutageAndADismissalLastOneDay(int version) {
     Server server = start(version);
     kill("web");
@@ -127,6 +127,7 @@ class OutageMaintenanceTest {
     time.advance(Outage.MAX_AGE.minusMinutes(1));
     assertThat(names(outages())).containsExactly("web");
     assertThat(OutageNote.all(store.snapshot())).hasSize(1);
+    assertThat(store.snapshot().rows(QueryTable.TABLE).count()).isEqualTo(version < 5 ? 1 : 0);
 
     time.advance(Duration.ofMinutes(2));
     assertThat(outages()).isEmpty();
@@ -192,9 +193,10 @@ class OutageMaintenanceTest {
         .isEqualTo(version == 4 ? List.of("pool/a") : List.of());
   }
 
-  @Test
-  void aDismissalOutlastsAnotherKeyThatComesAndGoes() {
-    Server server = start(4);
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void aDismissalOutlastsAnotherKeyThatComesAndGoes(int version) {
+    Server server = start(version);
     putCheck("web", "web", Check.CRITICAL);
     putKey("pool/a");
     time.advance(Duration.ofMinutes(30));

@@ -1,0 +1,109 @@
+package org.consulkv.state.outage;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.StateView;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityApply;
+import org.consulkv.state.activity.ActivityCommand;
+import org.consulkv.state.activity.Subject;
+import org.consulkv.state.activity.Transition;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.state.query.QueryApply;
+import org.consulkv.state.query.QueryCommand;
+import org.consulkv.state.query.QueryId;
+import org.consulkv.state.query.QueryQueries;
+
+/// How state version 4 stores dismissals and restarts for a change. Servers of 2.2 and old logs
+/// depend on every text here (ADR 0930).
+///
+/// A note is an unnamed prepared query with a [reserved id][QueryId#isReserved], whose tags are its
+/// fields.
+public final class Version4 {
+  private static final String DISMISSAL = "dismissal";
+  private static final int FIELDS = 9;
+
+  private Version4() {}
+
+  /// Whether a maintenance mode is that of a restart for a change.
+  public static boolean isRestart(Check maintenance) {
+    return maintenance.notes().equals("Restarting for a change of configuration");
+  }
+
+  /// Whether a later version has notes in this form: after it was raised, after a restore, or after
+  /// a dismissal that the raise has overtaken.
+  public static boolean needsConversion(StateView state) {
+    return state.version() >= StateVersion.DISMISSALS && !QueryQueries.reserved(state).isEmpty();
+  }
+
+  /// Moves the dismissals to their table, and drops all other notes.
+  public static void convert(Transaction txn) {
+    for (PreparedQuery query : QueryQueries.reserved(txn)) {
+      parse(query)
+          .filter(OutageNote::isDismissal)
+          .map(note -> new ActivityCommand.Dismiss(note.outage().removal()))
+          .ifPresent(dismiss -> ActivityApply.apply(txn, dismiss));
+      var _ = QueryApply.apply(txn, new QueryCommand.Delete(query.id()));
+    }
+  }
+
+  static List<OutageNote> notes(StateView state) {
+    return QueryQueries.reserved(state).stream().flatMap(query -> parse(query).stream()).toList();
+  }
+
+  /// Returns the command that stores a dismissal or a copy.
+  public static Command put(boolean isDismissal, Outage outage, RandomSource random) {
+    Activity row = outage.removal();
+    Subject subject = outage.subject();
+    List<String> fields =
+        List.of(
+            isDismissal ? DISMISSAL : "copy",
+            Long.toString(row.id()),
+            Long.toString(row.index()),
+            Long.toString(row.timeMillis()),
+            subject.node(),
+            subject.service(),
+            subject.serviceId(),
+            HexFormat.of().formatHex(subject.key().shared()),
+            row.transition().reason());
+    var none = PreparedQuery.Failover.NONE;
+    var content =
+        new PreparedQuery.ServiceQuery(
+            "consul-outage-note", none, false, null, "", fields, null, null, false);
+    QueryId id = QueryId.reserved(random.uuid().getLeastSignificantBits());
+    return new QueryCommand.Put(
+        new PreparedQuery(id, "", "", "", content, "", PreparedQuery.Template.NONE, 0, 0));
+  }
+
+  /// Returns empty for a query that is no note: an operator could edit one on a server of 2.1.
+  private static Optional<OutageNote> parse(PreparedQuery query) {
+    List<String> fields = query.service().tags();
+    if (fields == null
+        || fields.size() != FIELDS
+        || !fields.subList(1, 4).stream().allMatch(number -> number.matches("[0-9]{1,18}"))
+        || fields.get(7).length() % 2 != 0
+        || !fields.get(7).chars().allMatch(HexFormat::isHexDigit)) {
+      return Optional.empty();
+    }
+    Bytes key = Bytes.owning(HexFormat.of().parseHex(fields.get(7)));
+    Subject.Kind kind = key.isEmpty() ? Subject.Kind.INSTANCE : Subject.Kind.KEY;
+    var subject = new Subject(kind, fields.get(4), fields.get(5), fields.get(6), "", key);
+    var removal =
+        new Activity(
+            Long.parseLong(fields.get(1)),
+            Long.parseLong(fields.get(2)),
+            Long.parseLong(fields.get(3)),
+            false,
+            Transition.of(subject, "", Transition.REMOVED).because(fields.get(8)));
+    var delete = new QueryCommand.Delete(query.id());
+    return Optional.of(
+        new OutageNote(fields.getFirst().equals(DISMISSAL), new Outage(removal), delete));
+  }
+}
