@@ -109,7 +109,7 @@ final class ClusterComponents {
             timers,
             config.limits().activity());
     outages =
-        new OutageMaintenance(engine.writes, store::snapshot, clock, timers, dependencies.random());
+        new OutageMaintenance(engine.writes, store::snapshot, clock, timers);
     var raft =
         new RaftOperations(
             log::status,

@@ -25,7 +25,7 @@ import org.consulkv.state.catalog.Check;
 /// one command removes several instances of a service, one failure among them is enough.
 ///
 /// Maintenance mode hides an outage, so it counts only while it is certain. Its end may have no
-/// row, after a restore or an eviction.
+/// row after a restore.
 ///
 /// The row of a key is the removal of its check. It is superseded by a later row of that key, and
 /// by one of a healthy key in the same folder, which has replaced it.
@@ -47,13 +47,6 @@ final class FailedRemovals {
   /// node may follow, and name one.
   private final List<Activity> justRemoved = new ArrayList<>();
 
-  private final long evictedId;
-
-  /// @param evictedId up to this id, a flood of other names may have evicted rows
-  FailedRemovals(long evictedId) {
-    this.evictedId = evictedId;
-  }
-
   /// Adds an outage that was found earlier. Call it before the first row.
   void assume(Outage outage) {
     Subject subject = outage.subject();
@@ -71,7 +64,7 @@ final class FailedRemovals {
       justRemoved.clear();
     }
     switch (row.transition().subject().kind()) {
-      case MAINTENANCE -> addMaintenance(row);
+      case MAINTENANCE -> addMaintenance(row.transition());
       case CHECK -> addCheck(row.transition());
       case INSTANCE -> addInstance(row);
       case NODE -> addNode(row.transition());
@@ -95,14 +88,13 @@ final class FailedRemovals {
     return keys;
   }
 
-  private void addMaintenance(Activity row) {
-    Transition change = row.transition();
+  private void addMaintenance(Transition change) {
     Subject subject = change.subject();
     update(
         inMaintenance,
         subject.node(),
         FoldedName.of(subject.serviceId()),
-        change.to().equals(Transition.ON) && row.id() > evictedId);
+        change.to().equals(Transition.ON));
   }
 
   private void addCheck(Transition change) {

@@ -10,8 +10,8 @@ import org.consulkv.state.activity.Dismissal;
 
 /// A stored fact about an outage: a [Dismissal], or its [earlier form][Version4].
 ///
-/// @param isDismissal false for a copy, which stands for the row of the removal if the log evicts
-///   that
+/// @param isDismissal false for a copy of a removal's row, which leaders stored at state version 3
+///   because a flood could evict the row
 /// @param delete the command that deletes it
 public record OutageNote(boolean isDismissal, Outage outage, Command delete) {
   /// Returns the stored notes.
@@ -24,7 +24,7 @@ public record OutageNote(boolean isDismissal, Outage outage, Command delete) {
   /// Returns the command that dismisses an outage.
   public static Command dismiss(StateView state, Outage outage, RandomSource random) {
     return state.version() < StateVersion.DISMISSALS
-        ? Version4.put(true, outage, random)
+        ? Version4.dismiss(outage, random)
         : new ActivityCommand.Dismiss(outage.removal());
   }
 

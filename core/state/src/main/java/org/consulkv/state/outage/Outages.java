@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.catalog.CatalogTables;
@@ -31,8 +30,7 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
 
   /// Whether the state has an activity log, without which there are no outages.
   public static boolean areTracked(Snapshot state) {
-    return state.version() >= StateVersion.ACTIVITY
-        && ActivityStatus.of(state.lastExact(), WatchSet.NONE).retention().isEnabled();
+    return ActivityStatus.of(state.lastExact(), WatchSet.NONE).retention().isEnabled();
   }
 
   /// @param nowMillis since 1970
@@ -71,11 +69,7 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
   }
 
   private static FailedRemovals replay(Snapshot state, List<OutageNote> notes) {
-    var removals =
-        new FailedRemovals(
-            state.version() < StateVersion.FAIR_ACTIVITY
-                ? ActivityStatus.of(state, WatchSet.NONE).dropped().id()
-                : 0);
+    var removals = new FailedRemovals();
     notes.stream()
         .filter(note -> !note.isDismissal())
         .forEach(note -> removals.assume(note.outage()));

@@ -58,13 +58,12 @@ public final class Version4 {
     return QueryQueries.reserved(state).stream().flatMap(query -> parse(query).stream()).toList();
   }
 
-  /// Returns the command that stores a dismissal or a copy.
-  public static Command put(boolean isDismissal, Outage outage, RandomSource random) {
+  static Command dismiss(Outage outage, RandomSource random) {
     Activity row = outage.removal();
     Subject subject = outage.subject();
     List<String> fields =
         List.of(
-            isDismissal ? DISMISSAL : "copy",
+            DISMISSAL,
             Long.toString(row.id()),
             Long.toString(row.index()),
             Long.toString(row.timeMillis()),

@@ -156,7 +156,7 @@ class OutageMaintenanceTest {
     assertThat(dismiss(server, "web")).isTrue();
     time.advance(Duration.ofMinutes(1));
     assertThat(names(outages())).doesNotContain("web");
-    assertThat(OutageNote.all(store.snapshot())).hasSizeLessThanOrEqualTo(1001);
+    assertThat(OutageNote.all(store.snapshot())).hasSize(1);
   }
 
   @ParameterizedTest
