@@ -108,8 +108,7 @@ final class ClusterComponents {
             clock,
             timers,
             config.limits().activity());
-    outages =
-        new OutageMaintenance(engine.writes, store::snapshot, clock, timers);
+    outages = new OutageMaintenance(engine.writes, store::snapshot, clock, timers);
     var raft =
         new RaftOperations(
             log::status,

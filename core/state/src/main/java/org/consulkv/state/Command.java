@@ -19,8 +19,8 @@ public interface Command {
   /// @param kind its number in the encoding
   record Ignored(int kind) implements Command {}
 
-  /// Raises the [StateVersion], whose rules apply from the next command on. Takes an index only
-  /// if it converts rows.
+  /// Raises the [StateVersion], whose rules apply from the next command on. Takes an index only if
+  /// it converts rows.
   record RaiseVersion(int version) implements Command {}
 
   /// A command of any other kind with its [Stamp].

@@ -24,8 +24,8 @@ import org.consulkv.state.catalog.Check;
 /// nothing of maintenance mode or of the checks of the node, so the replay follows their rows. If
 /// one command removes several instances of a service, one failure among them is enough.
 ///
-/// Maintenance mode hides an outage, so it counts only while it is certain. Its end may have no
-/// row after a restore.
+/// Maintenance mode hides an outage, so it counts only while it is certain. Its end may have no row
+/// after a restore.
 ///
 /// The row of a key is the removal of its check. It is superseded by a later row of that key, and
 /// by one of a healthy key in the same folder, which has replaced it.

@@ -48,7 +48,8 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
     // while another key hides its outage, which would otherwise return when that key leaves.
     List<OutageNote> obsolete = new ArrayList<>();
     for (boolean isDismissal : List.of(true, false)) {
-      for (OutageNote note : notes.stream().filter(it -> it.isDismissal() == isDismissal).toList()) {
+      for (OutageNote note :
+          notes.stream().filter(it -> it.isDismissal() == isDismissal).toList()) {
         Outage outage = (isDismissal ? removed : present).get(note.outage().name());
         if (outage == null || note.outage().precedes(outage.removal())) {
           obsolete.add(note);

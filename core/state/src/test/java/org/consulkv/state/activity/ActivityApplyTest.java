@@ -144,10 +144,7 @@ class ActivityApplyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "4, maintenance, Restarting for a change of configuration",
-    "5, restart, any words"
-  })
+  @CsvSource({"4, maintenance, Restarting for a change of configuration", "5, restart, any words"})
   void aRestartForAChangeExcusesProbesButNotTheDeathOfItsSupervisor(
       int version, String type, String notes) {
     driver = new TestStore(version);
@@ -159,7 +156,8 @@ class ActivityApplyTest {
 
     driver.register(
         "n",
-        new Check("n", id, "m", CRITICAL, notes, "", "web-1", "", null, type, "", "", 0, none, 0, 0));
+        new Check(
+            "n", id, "m", CRITICAL, notes, "", "web-1", "", null, type, "", "", 0, none, 0, 0));
     report(CRITICAL, "refused");
     driver.register("n", process.withResult(CRITICAL, "lost"));
     driver.apply(new CatalogCommand.Deregister("n", "", id));

@@ -32,10 +32,7 @@ public final class OutageMaintenance {
   private final PeriodicTask task;
 
   public OutageMaintenance(
-      CommandProposer writes,
-      Supplier<Snapshot> state,
-      Clock clock,
-      Timers timers) {
+      CommandProposer writes, Supplier<Snapshot> state, Clock clock, Timers timers) {
     this.writes = writes;
     this.state = state;
     this.clock = clock;
