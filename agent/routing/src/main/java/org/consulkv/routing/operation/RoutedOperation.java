@@ -108,30 +108,32 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
     OperationHandler handler = parts.handler();
     boolean isInquiry = attempt != null && attempt.isInquiry();
     if (handler == null || (call.origin().isSelf() && call.declared().has(Trait.RESOLVES_TOKEN))) {
-      loop.failed(Redirect.TO_SERVER);
+      loop.redirected(Redirect.TO_SERVER);
     } else if (isRemote()) {
-      loop.failed(Redirect.to(new Destination.Datacenter(call.options().datacenter())));
+      loop.redirected(Redirect.to(new Destination.Datacenter(call.options().datacenter())));
     } else if (needsLeader() && !isInquiry && !parts.router().leads()) {
-      loop.failed(Redirect.TO_LEADER);
+      loop.redirected(Redirect.TO_LEADER);
     } else {
       AsyncErrors.whenDone(
           AsyncErrors.attempt(() -> handler.run(call.attempting(attempt), trail)),
           (reply, failure) -> {
             if (failure == null) {
               result.complete(reply);
+            } else if (isInquiry) {
+              loop.failed(failure);
             } else {
-              loop.failed(isInquiry ? failure : redirected(failure));
+              redirectAfter(failure).ifPresentOrElse(loop::redirected, () -> loop.failed(failure));
             }
           });
     }
   }
 
-  private Throwable redirected(Throwable failure) {
+  private Optional<Redirect> redirectAfter(Throwable failure) {
     if (UnusableStateException.caused(failure)) {
-      return call.origin().isSelf() ? Redirect.TO_SERVER : failure;
+      return call.origin().isSelf() ? Optional.of(Redirect.TO_SERVER) : Optional.empty();
     }
     boolean mayNeedLeader = needsLeader() || call.declared().has(Trait.MAY_NEED_LEADER);
-    return mayNeedLeader && LogErrors.isNoLeader(failure) ? Redirect.TO_LEADER : failure;
+    return mayNeedLeader && LogErrors.isNoLeader(failure) ? Optional.of(Redirect.TO_LEADER) : Optional.empty();
   }
 
   private boolean needsLeader() {

@@ -84,7 +84,7 @@ public final class DirectCall<R> implements Routable {
   }
 
   private CompletableFuture<R> start() {
-    loop.failed(Redirect.to(destination));
+    loop.redirected(Redirect.to(destination));
     return result;
   }
 
@@ -110,7 +110,7 @@ public final class DirectCall<R> implements Routable {
 
   @Override
   public void runHere(@Nullable WriteAttempt attempt, boolean readsHere) {
-    loop.failed(Redirect.to(destination));
+    loop.redirected(Redirect.to(destination));
   }
 
   @Override

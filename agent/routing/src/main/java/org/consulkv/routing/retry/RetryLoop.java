@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// gateway, or one call to another agent. After each try that fails, the loop asks the
 /// [RetryPolicy], and does what that says. Nothing else repeats a request that has failed.
 ///
-/// A front end starts the first try itself, and needs a loop only when that has [#failed], which
-/// includes a [Redirect].
+/// A front end starts the first try itself, and needs a loop only when that has [#failed] or
+/// was [#redirected].
 ///
 /// **Invariants.**
 ///
@@ -121,7 +121,6 @@ public final class RetryLoop {
   public void failed(Throwable problem) {
     Throwable cause = AsyncErrors.cause(problem);
     switch (cause) {
-      case Redirect redirect -> follow(redirect);
       case ReplayedException outcome -> {
         lost = null;
         fail(outcome);
@@ -162,7 +161,8 @@ public final class RetryLoop {
     }
   }
 
-  private void decide(Failure failure, Throwable cause) {
+  /// @param cause null if nothing has failed, and the leg only needs a receiver
+  private void decide(Failure failure, @Nullable Throwable cause) {
     Kind kind = kind();
     if (failure == Failure.LOST && lost == null && (leg == null || !leg.call().has(Trait.QUERY))) {
       lost = cause;
@@ -219,7 +219,8 @@ public final class RetryLoop {
     }
   }
 
-  private void follow(Redirect redirect) {
+  /// Continues after a try on this agent that has named another one.
+  public void redirected(Redirect redirect) {
     Destination destination = redirect.destination();
     if (attempt != null && destination instanceof Destination.Datacenter) {
       decide(Failure.REFUSED_ATTEMPT, new AttemptRefusedException(TermPosition.NONE));
@@ -247,13 +248,13 @@ public final class RetryLoop {
             ? null
             : router.forwarding().queueFor(way.destination(), way.call());
     if (queue == null) {
-      decide(Failure.NOT_HERE, way.redirect());
+      decide(Failure.NOT_HERE, null);
       return;
     }
     CallerId caller = request.caller();
     permit = queue.tryAcquire(caller);
     if (permit != null) {
-      decide(Failure.NOT_HERE, way.redirect());
+      decide(Failure.NOT_HERE, null);
       return;
     }
     Deadline deadline = request.deadline();
@@ -263,7 +264,7 @@ public final class RetryLoop {
         (granted, refusal) -> {
           if (refusal == null) {
             permit = granted;
-            decide(Failure.NOT_HERE, way.redirect());
+            decide(Failure.NOT_HERE, null);
           } else {
             fail(AsyncErrors.cause(refusal));
           }
@@ -313,7 +314,7 @@ public final class RetryLoop {
     if (way.receivers().accepts(answer)) {
       deliver(answer);
     } else {
-      decide(Failure.NOT_HERE, way.redirect());
+      decide(Failure.NOT_HERE, null);
     }
   }
 
@@ -397,7 +398,7 @@ public final class RetryLoop {
     if (mayAnswer) {
       runHere(false);
     } else {
-      decide(Failure.NOT_HERE, requireNonNull(leg).redirect());
+      decide(Failure.NOT_HERE, null);
     }
   }
 
@@ -407,7 +408,7 @@ public final class RetryLoop {
       runHere(false);
     } else {
       leg = new Leg(leg.redirect(), leg.call(), receivers(leg.destination(), leg.call()));
-      decide(Failure.NOT_HERE, leg.redirect());
+      decide(Failure.NOT_HERE, null);
     }
   }
 
@@ -473,18 +474,18 @@ public final class RetryLoop {
         : null;
   }
 
-  private Throwable forClient(Failure failure, Throwable cause) {
+  private Throwable forClient(Failure failure, @Nullable Throwable cause) {
     if (failure == Failure.REFUSED_ATTEMPT) {
       return OutageException.noLeader();
     }
     return leg == null || failure == Failure.ERROR
-        ? cause
+        ? requireNonNull(cause)
         : leg.redirect().otherwise().orElseGet(leg.receivers()::unanswered);
   }
 
-  private Throwable forSender(Failure failure, Throwable cause) {
+  private Throwable forSender(Failure failure, @Nullable Throwable cause) {
     return leg == null || failure == Failure.REFUSED_ATTEMPT
-        ? cause
+        ? requireNonNull(cause)
         : new ApiException(ErrorKind.NO_LEADER, "this server is not the leader");
   }
 }

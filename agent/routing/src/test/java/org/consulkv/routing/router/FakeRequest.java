@@ -119,7 +119,7 @@ public final class FakeRequest implements Routable {
           if (destination instanceof Destination.Leader && router.leads()) {
             result.complete(HERE);
           } else {
-            loop.failed(Redirect.to(destination));
+            loop.redirected(Redirect.to(destination));
           }
         };
     gateway.run();

@@ -195,7 +195,7 @@ public final class RequestForwarder implements Forwarder {
   }
 
   @Override
-  public Consumer<Throwable> retriesOf(ApiRequest request, @Nullable WriteAttempt attempt) {
+  public Retries retriesOf(ApiRequest request, @Nullable WriteAttempt attempt) {
     return new Relay(request, attempt);
   }
 
@@ -204,7 +204,7 @@ public final class RequestForwarder implements Forwarder {
   /// each server of its way knows that the client has left.
   ///
   /// Threading: as [Routable].
-  private final class Relay implements Routable, Consumer<Throwable>, PendingResponse {
+  private final class Relay implements Routable, Retries, PendingResponse {
     private final ApiRequest request;
     private volatile RetryLoop loop;
     private Destination destination = Destination.ANY_SERVER;
@@ -222,12 +222,17 @@ public final class RequestForwarder implements Forwarder {
 
     /// A streamed body cannot go elsewhere once this server has begun to read it.
     @Override
-    public void accept(Throwable failure) {
-      boolean isSpent =
-          request.streamsBody()
-              && AsyncErrors.cause(failure) instanceof Redirect redirect
-              && redirect.motive() == Redirect.Motive.FAILED;
-      loop.failed(isSpent ? new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER) : failure);
+    public void redirected(Redirect redirect) {
+      if (request.streamsBody() && redirect.motive() == Redirect.Motive.FAILED) {
+        loop.failed(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
+      } else {
+        loop.redirected(redirect);
+      }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      loop.failed(failure);
     }
 
     @Override
@@ -455,7 +460,7 @@ public final class RequestForwarder implements Forwarder {
           .execute(() -> {
             change.run();
             loop = new RetryLoop(router, this, null);
-            loop.failed(Redirect.to(destination));
+            loop.redirected(Redirect.to(destination));
           });
     }
 

@@ -1,5 +1,7 @@
 package org.consulkv.http.read;
 
+import java.util.Objects;
+import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -55,6 +57,11 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
             result,
             hasToken);
     exchange.send(found.addSharedTo(reply, exchange.allocator()));
+  }
+
+  @Override
+  public void redirected(Redirect redirect) {
+    Objects.requireNonNull(request).redirected(redirect);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.consulkv.http.read;
 
+import org.consulkv.server.engine.gateway.Redirect;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -162,7 +163,7 @@ public final class ReadHandler {
   public <T> void read(
       ApiRequest request, ReadOptions options, Read<T> read, BiConsumer<T, ReadOptions> then) {
     Admitted admitted = request.admitted();
-    request.follow(
+    request.whenAnswered(
         request.api().gateway().run(admitted, read, options.query(queryBytes(request))),
         found -> then.accept(found.value().value(), answered(options, found.freshness())));
   }
@@ -179,7 +180,7 @@ public final class ReadHandler {
       return;
     }
     Admitted admitted = request.admitted();
-    request.follow(
+    request.whenAnswered(
         request.api().gateway().run(admitted, action, options.query(0)),
         result -> then.accept(result.value(), answered(options, result.freshness())));
   }
@@ -287,6 +288,11 @@ public final class ReadHandler {
       } catch (RuntimeException failure) {
         fail(failure);
       }
+    }
+
+    @Override
+    public void redirected(Redirect redirect) {
+      request.redirected(redirect);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package org.consulkv.http.route;
 
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.Routed;
+import org.consulkv.server.engine.gateway.Redirect;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -84,7 +87,7 @@ public final class ApiRequest implements Admission {
   private @Nullable Caller caller;
 
   /// Null until a pass through the gateway has failed.
-  private @Nullable Consumer<Throwable> retries;
+  private Forwarder.@Nullable Retries retries;
 
   /// Whether the present pass only asks what has become of an earlier attempt.
   private volatile boolean isInquiry;
@@ -270,6 +273,7 @@ public final class ApiRequest implements Admission {
           adopt(result);
           step.run();
         },
+        this::redirected,
         refused);
   }
 
@@ -394,7 +398,7 @@ public final class ApiRequest implements Admission {
   /// Runs an action, and passes its result to `then` on the event loop.
   public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
     isReplayed = false;
-    follow(
+    whenAnswered(
         api.gateway().run(admitted(), action, QueryOptions.DEFAULT),
         answered -> {
           isReplayed = isInquiry; // the gateway runs no action for an inquiry
@@ -691,12 +695,25 @@ public final class ApiRequest implements Admission {
       sendError(problem);
       return;
     }
+    endPass().failed(problem);
+  }
+
+  @Override
+  public void redirected(Redirect redirect) {
+    if (isReplayed) {
+      sendError(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
+    } else {
+      endPass().redirected(redirect);
+    }
+  }
+
+  private Forwarder.Retries endPass() {
     isInquiry = false;
     if (retries == null) {
       WriteAttempt attempt = envelope == null ? exchange().attempt() : envelope.attempt();
       retries = api.forwarder().retriesOf(this, attempt);
     }
-    retries.accept(problem);
+    return retries;
   }
 
   /// Sends an error response, without a retry.
@@ -710,6 +727,19 @@ public final class ApiRequest implements Admission {
   /// [#run] and a successful [#reply] do that themselves.
   public void markChanged() {
     hasChanged = true;
+  }
+
+  /// As [#follow], for an operation, which may send the request to another agent instead.
+  public <R extends @Nullable Object> void whenAnswered(
+      CompletableFuture<Routed<R>> operation, Consumer<Routed.Answered<R>> then) {
+    follow(
+        operation,
+        routed -> {
+          switch (routed) {
+            case Routed.Answered<R> answered -> then.accept(answered);
+            case Routed.Redirected<R>(Redirect redirect) -> redirected(redirect);
+          }
+        });
   }
 
   /// Calls `then` with the future's value, on this request's event loop. A failed future results in

@@ -1,5 +1,6 @@
 package org.consulkv.http.route;
 
+import org.consulkv.server.engine.gateway.Redirect;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.routing.retry.RetryLoop;
@@ -25,8 +26,15 @@ public interface Forwarder {
   /// As [RetryableWrites#begin].
   CompletableFuture<@Nullable WriteAttempt> beginWrite();
 
-  /// Returns what receives the failures of a request from now on.
+  /// Returns what decides on a request from now on.
   ///
   /// @param attempt that of its first pass through the gateway
-  Consumer<Throwable> retriesOf(ApiRequest request, @Nullable WriteAttempt attempt);
+  Retries retriesOf(ApiRequest request, @Nullable WriteAttempt attempt);
+
+  /// Receives the passes through the gateway that end without an answer.
+  interface Retries {
+    void redirected(Redirect redirect);
+
+    void failed(Throwable failure);
+  }
 }

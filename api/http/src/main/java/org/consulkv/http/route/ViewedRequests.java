@@ -61,7 +61,7 @@ public final class ViewedRequests {
   /// Lets a server answer a request that the cache cannot.
   public static void forward(ApiRequest request) {
     request.exchange().trace().enter(Phase.FORWARDING);
-    request.fail(
+    request.redirected(
         request.api().isServer()
             ? Redirect.to(new Destination.Datacenter(request.datacenter()))
             : Redirect.TO_SERVER);

@@ -1,5 +1,6 @@
 package org.consulkv.http.stream;
 
+import org.consulkv.server.engine.gateway.Redirect;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -95,7 +96,7 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   /// @param wait how long to wait if nothing has changed; zero to answer at once
   void start(Admitted admitted, QueryOptions options, Duration wait) {
     long stateMark = OutputBudget.PROCESS.stateMark();
-    request.follow(
+    request.whenAnswered(
         request.api().gateway().run(admitted, new KvChanges(prefix, after, isFirst), options),
         result -> {
           caller = result.value().caller();
@@ -215,6 +216,11 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   @Override
   public void answer(Indexed<Boolean> expired, Freshness freshness) {
     answerAgain();
+  }
+
+  @Override
+  public void redirected(Redirect redirect) {
+    request.redirected(redirect);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.consulkv.mesh.ca;
 
+import org.consulkv.server.engine.gateway.Routed;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -31,13 +32,15 @@ public final class CaOperations {
 
   /// Completes when the authority exists, which the reads of it need. The leader creates a missing
   /// one.
-  public static CompletableFuture<?> whenCreated(Gateway gateway, Admitted request) {
+  public static CompletableFuture<Routed<Boolean>> whenCreated(Gateway gateway, Admitted request) {
     return gateway
         .run(request, new Stored(), QueryOptions.STALE)
         .thenCompose(stored ->
-            stored.value().value().isPresent()
-                ? CompletableFuture.completedFuture(null)
-                : gateway.run(request, new GetOrCreate(), QueryOptions.DEFAULT));
+            stored instanceof Routed.Answered(var found, _) && found.value().isEmpty()
+                ? gateway
+                    .run(request, new GetOrCreate(), QueryOptions.DEFAULT)
+                    .thenApply(created -> created.map(_ -> true))
+                : CompletableFuture.completedFuture(stored.map(_ -> true)));
   }
 
   /// The public part of the authority; empty if there is none yet.

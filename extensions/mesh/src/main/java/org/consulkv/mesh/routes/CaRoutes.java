@@ -52,7 +52,7 @@ public record CaRoutes(ReadHandler reading) {
 
   /// Runs the step when the authority exists. The leader creates a missing one.
   void whenCreated(ApiRequest request, Runnable step) {
-    request.follow(
+    request.whenAnswered(
         CaOperations.whenCreated(request.api().gateway(), request.admitted()), _ -> step.run());
   }
 

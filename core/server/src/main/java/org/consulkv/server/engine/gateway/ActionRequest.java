@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.gateway;
 
+import org.consulkv.server.engine.gateway.Routed.Answered;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: as its [Envelope]; the outcome arrives on any thread.
 final class ActionRequest<R extends @Nullable Object> extends Request {
-  final CompletableFuture<Answered<R>> result = new CompletableFuture<>();
+  final CompletableFuture<Routed<R>> result = new CompletableFuture<>();
   private final Action<R> action;
 
   /// It waits once, so that later writes cannot starve it.
@@ -184,6 +185,11 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
       counters().countRefusal();
     }
     fail(cause);
+  }
+
+  @Override
+  public void redirected(Redirect redirect) {
+    result.complete(new Routed.Redirected<>(redirect));
   }
 
   @Override

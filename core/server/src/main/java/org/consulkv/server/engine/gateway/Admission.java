@@ -32,22 +32,42 @@ public interface Admission {
   /// permissions before it has an effect.
   void admitted(Admitted admitted);
 
-  /// Receives a [Redirect], the refusal of a stage, or the exception of [#admitted].
+  /// Sends the request to the agent that must answer it.
+  void redirected(Redirect redirect);
+
+  /// Receives the refusal of a stage, or the exception of [#admitted].
   void fail(Throwable failure);
 
-  static Admission of(Placement placement, Consumer<Admitted> then, Consumer<Throwable> refused) {
-    record Callbacks(Placement placement, Consumer<Admitted> then, Consumer<Throwable> refused)
-        implements Admission {
+  /// For a step that stays on this agent.
+  static Admission here(Consumer<Admitted> then, Consumer<Throwable> refused) {
+    return of(Placement.AGENT, then, redirect -> refused.accept(redirect.unexpected()), refused);
+  }
+
+  static Admission of(
+      Placement placement,
+      Consumer<Admitted> then,
+      Consumer<Redirect> elsewhere,
+      Consumer<Throwable> refused) {
+    return new Admission() {
+      @Override
+      public Placement placement() {
+        return placement;
+      }
+
       @Override
       public void admitted(Admitted admitted) {
         then.accept(admitted);
       }
 
       @Override
+      public void redirected(Redirect redirect) {
+        elsewhere.accept(redirect);
+      }
+
+      @Override
       public void fail(Throwable failure) {
         refused.accept(failure);
       }
-    }
-    return new Callbacks(placement, then, refused);
+    };
   }
 }

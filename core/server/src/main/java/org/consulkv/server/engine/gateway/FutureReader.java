@@ -9,11 +9,16 @@ import org.consulkv.state.Indexed;
 ///
 /// Threading: thread-safe.
 final class FutureReader<R> implements Reader<R> {
-  final CompletableFuture<Answered<Indexed<R>>> future = new CompletableFuture<>();
+  final CompletableFuture<Routed<Indexed<R>>> future = new CompletableFuture<>();
 
   @Override
   public void answer(Indexed<R> result, Freshness freshness) {
-    future.complete(new Answered<>(result, freshness));
+    future.complete(new Routed.Answered<>(result, freshness));
+  }
+
+  @Override
+  public void redirected(Redirect redirect) {
+    future.complete(new Routed.Redirected<>(redirect));
   }
 
   @Override

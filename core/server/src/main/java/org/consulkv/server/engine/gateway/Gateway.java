@@ -44,16 +44,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first step does not need the body, so a request that another agent answers is forwarded
 /// unparsed. A front end parses the request between the two steps, and may run several operations
-/// for it. One that has its operation already calls `execute` or `read`, which take both steps. A
-/// client agent runs no operations.
+/// for it. One that has its operation already calls `execute` or `read`, which take both steps on
+/// this server. A client agent runs no operations.
 ///
 /// **Overload.** A request passes one of the two queues of [AdmissionControl]: the first if it is
 /// an [ordinary][Priority#ORDINARY] write, so that it is refused unparsed. One with priority passes
 /// neither. A query waits for the barrier first, or an election would hold the permits that stale
 /// reads need.
 ///
-/// **Every step ends** with a result or a failure. If another agent must answer, the failure is a
-/// [Redirect], and the front end's retry loop takes over.
+/// **Every step ends** with an answer, a [Redirect] or a failure. After the last two, the front
+/// end's retry loop takes over.
 ///
 /// **Passes.** No stage blocks. One that needs a token from another server or the read barrier ends
 /// the [Pass], and the request starts again at [#start] when the wait is over. The next pass knows
@@ -157,7 +157,7 @@ public final class Gateway {
   /// The first step for a call that stays on this agent.
   public CompletableFuture<Admitted> admit(Envelope envelope) {
     var result = new CompletableFuture<Admitted>();
-    admit(envelope, Admission.of(Placement.AGENT, result::complete, result::completeExceptionally));
+    admit(envelope, Admission.here(result::complete, result::completeExceptionally));
     return result;
   }
 
@@ -178,7 +178,7 @@ public final class Gateway {
   ///
   /// @param options apply if the action [is a query][Operation#isQuery]
   /// @return may complete on a thread of the log, which must not be blocked
-  public <R extends @Nullable Object> CompletableFuture<Answered<R>> run(
+  public <R extends @Nullable Object> CompletableFuture<Routed<R>> run(
       Admitted admitted, Action<R> action, QueryOptions options) {
     var request = new ActionRequest<>(this, admitted.envelope(), action, options);
     run(admitted, request);
@@ -197,7 +197,7 @@ public final class Gateway {
   }
 
   /// The second step for a read whose result is not encoded.
-  public <T> CompletableFuture<Answered<Indexed<T>>> run(
+  public <T> CompletableFuture<Routed<Indexed<T>>> run(
       Admitted admitted, Read<T> read, QueryOptions options) {
     var reader = new FutureReader<T>();
     run(admitted, read, options, ResultEncoder.none(), reader);
@@ -215,7 +215,7 @@ public final class Gateway {
       Envelope envelope, Action<R> action, QueryOptions options) {
     var request = new ActionRequest<>(this, envelope, action, options);
     admit(envelope, request);
-    return request.result.thenApply(Answered::value);
+    return request.result.thenApply(Routed::valueHere);
   }
 
   /// Both steps; see [#run(Admitted, Read, QueryOptions, ResultEncoder, Reader)].
@@ -241,7 +241,7 @@ public final class Gateway {
       // Otherwise a caller could queue any amount of work by cancelling reads at the barrier.
       var _ = reader.future.whenComplete((_, _) -> request.cancelled = true);
     }
-    return AsyncErrors.cancelling(reader.future, reader.future.thenApply(Answered::value));
+    return AsyncErrors.cancelling(reader.future, reader.future.thenApply(Routed::valueHere));
   }
 
   /// Returns the caller of a stale query that this server can answer at once: the state is usable
@@ -337,7 +337,7 @@ public final class Gateway {
   static void redirect(Envelope envelope, Admission admission, Redirect redirect) {
     envelope.ticket().end(Ending.UNMEASURED, envelope.executor());
     envelope.trace().enter(Phase.FORWARDING);
-    admission.fail(redirect);
+    admission.redirected(redirect);
   }
 
   /// Runs the second step, or restarts the request if its token has changed. The front end may have

@@ -139,6 +139,11 @@ final class ReadRequest<T, R> extends Request {
   }
 
   @Override
+  public void redirected(Redirect redirect) {
+    reader.redirected(redirect);
+  }
+
+  @Override
   public void fail(Throwable failure) {
     reader.fail(Pass.unwrap(failure));
   }

@@ -5,14 +5,18 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.state.Indexed;
 
-/// Receives the result of a read. Exactly one of `answer` and `fail` is called, unless its wait is
-/// cancelled. There may be very many, so each should use little memory.
+/// Receives the result of a read. Exactly one of `answer`, `redirected` and `fail` is called, unless
+/// its wait is cancelled. There may be very many, so each should use little memory.
 ///
 /// Threading: the thread that started the read, or later the executor of its [Envelope].
 public interface Reader<R> {
   void answer(Indexed<R> result, Freshness freshness);
 
-  /// @param failure may be a [Redirect] until [#waiting] has been called
+  /// Called only if the [Envelope.Target] permits it, and never after [#waiting].
+  default void redirected(Redirect redirect) {
+    fail(redirect.unexpected());
+  }
+
   void fail(RuntimeException failure);
 
   /// Reports that the read waits for a change or for a thread. A later call replaces the handle.

@@ -2,22 +2,15 @@ package org.consulkv.server.engine.gateway;
 
 import java.util.Optional;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
-import org.jspecify.annotations.Nullable;
 
 /// The gateway's answer "not here, and without effect". Its front end sends the original bytes of
-/// the request to the destination, so operations need no codecs. Clients never see this error.
+/// the request to the destination, so operations need no codecs.
 ///
-/// Threading: immutable, and without a stack trace, because every forwarded request gets one.
-@SuppressWarnings("StaticAssignmentOfThrowable") // it has no trace that could mislead
-public final class Redirect extends ApiException {
+/// @param otherwise the error for the client if no agent answers, if this server knows a better one
+///   than that
+public record Redirect(Destination destination, Motive motive, Optional<ApiException> otherwise) {
   public static final Redirect TO_LEADER = to(Destination.LEADER);
   public static final Redirect TO_SERVER = to(Destination.ANY_SERVER);
-
-  private final transient Destination destination;
-  private final Motive motive;
-  private final @Nullable ApiException otherwise;
 
   /// Why the request should go elsewhere.
   public enum Motive {
@@ -29,33 +22,12 @@ public final class Redirect extends ApiException {
     FAILED
   }
 
-  Redirect(Destination destination, Motive motive, @Nullable ApiException otherwise) {
-    super(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
-    this.destination = destination;
-    this.motive = motive;
-    this.otherwise = otherwise;
-  }
-
   public static Redirect to(Destination destination) {
-    return new Redirect(destination, Motive.REQUIRED, null);
+    return new Redirect(destination, Motive.REQUIRED, Optional.empty());
   }
 
-  public Destination destination() {
-    return destination;
-  }
-
-  public Motive motive() {
-    return motive;
-  }
-
-  /// The error for the client if no agent answers, if this server knows a better one than that.
-  public Optional<ApiException> otherwise() {
-    return Optional.ofNullable(otherwise);
-  }
-
-  @Override
-  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // it changes nothing
-  public Throwable fillInStackTrace() {
-    return this;
+  /// The error for a front end whose [Envelope.Target] has ruled out a redirect.
+  IllegalStateException unexpected() {
+    return new IllegalStateException("a request that must run here was sent to " + destination);
   }
 }

@@ -58,7 +58,7 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
         return toLeader(replica, Motive.PREFERRED, null);
       }
       if (wouldGoBack(envelope, replica)) {
-        return new Redirect(Destination.ANY_SERVER, Motive.PREFERRED, null);
+        return new Redirect(Destination.ANY_SERVER, Motive.PREFERRED, Optional.empty());
       }
     }
     if (placement != Placement.LEADER || replica.leads()) {
@@ -105,13 +105,13 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
   private static Redirect toLeader(
       ReplicaStatus replica, Motive motive, @Nullable ApiException otherwise) {
     if (!isIsolated(replica)) {
-      return new Redirect(Destination.LEADER, motive, otherwise);
+      return new Redirect(Destination.LEADER, motive, Optional.ofNullable(otherwise));
     }
     boolean isRead = motive == Motive.PREFERRED || otherwise != null;
     return new Redirect(
         Destination.ANY_SERVER,
         motive == Motive.FAILED ? motive : Motive.REQUIRED,
-        isRead ? replica.refusal() : new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
+        Optional.of(isRead ? replica.refusal() : new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER)));
   }
 
   /// Whether the primary datacenter must run an operation. One that cannot be forwarded runs here,

@@ -160,14 +160,14 @@ class GatewayTest {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     Admitted admitted =
         gateway.admit(Envelope.of(Caller.of(token::get, audit), Runnable::run)).join();
-    assertThat(gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT).join().value())
+    assertThat(gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT).join().valueHere())
         .isEqualTo("a/1");
 
     token.set(token("b/", Access.WRITE));
 
     assertThat(gateway.run(admitted, new Touch("a/2", false), QueryOptions.DEFAULT).exceptionNow())
         .isInstanceOf(PermissionDeniedException.class);
-    assertThat(gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT).join().value())
+    assertThat(gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT).join().valueHere())
         .isEqualTo("b/1");
   }
 
@@ -210,7 +210,7 @@ class GatewayTest {
     gateway.admitAfter(
         work,
         admitted,
-        Admission.of(Placement.AGENT, _ -> answer.complete(true), answer::completeExceptionally));
+        Admission.here(_ -> answer.complete(true), answer::completeExceptionally));
     return answer;
   }
 
@@ -332,11 +332,16 @@ class GatewayTest {
     return Envelope.ofSystem().with(new Envelope.Target(datacenter, "dc2"::equals, false));
   }
 
+  private CompletableFuture<?> route(Envelope envelope, Action<?> action) {
+    return gateway.run(gateway.admit(envelope).join(), action, QueryOptions.DEFAULT);
+  }
+
   static void assertRedirected(CompletableFuture<?> result, Destination to, Motive motive) {
-    assertThat(result.exceptionNow())
+    assertThat(result.resultNow())
         .isInstanceOfSatisfying(
-            Redirect.class,
-            redirect -> {
+            Routed.Redirected.class,
+            routed -> {
+              Redirect redirect = routed.redirect();
               assertThat(redirect.destination()).isEqualTo(to);
               assertThat(redirect.motive()).isEqualTo(motive);
             });
@@ -347,7 +352,7 @@ class GatewayTest {
     Envelope envelope = forwardable("");
     node.log.lead(false);
     assertRedirected(
-        gateway.execute(envelope, new Touch("a", false)), Destination.LEADER, Motive.REQUIRED);
+        route(envelope, new Touch("a", false)), Destination.LEADER, Motive.REQUIRED);
 
     node.log.lead(true);
     assertThat(gateway.execute(envelope, new Touch("a", false))).isCompletedWithValue("a");
@@ -358,7 +363,7 @@ class GatewayTest {
     node.log.follow(Duration.ZERO);
     node.log.fallBehind();
 
-    var result = gateway.execute(forwardable(""), new RaftOperations.Configuration());
+    var result = route(forwardable(""), new RaftOperations.Configuration());
 
     assertRedirected(result, Destination.LEADER, Motive.FAILED);
   }
@@ -369,14 +374,14 @@ class GatewayTest {
     node.log.nameLeader("other");
     node.log.health().set(new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, ""));
     Envelope envelope = forwardable("");
-    var read = gateway.read(envelope, new KvReads.Entries(Key.of("")), QueryOptions.STALE);
+    var read = gateway.run(gateway.admit(envelope).join(), new KvReads.Entries(Key.of("")), QueryOptions.STALE);
     assertRedirected(read, Destination.LEADER, Motive.PREFERRED);
 
     node.log.health().set(ServerCondition.HEALTHY);
     Envelope back = envelope.with(envelope.target().readingHere());
 
     assertRedirected(
-        gateway.execute(back, new AutopilotOperations.Health()),
+        route(back, new AutopilotOperations.Health()),
         Destination.LEADER,
         Motive.REQUIRED);
   }
@@ -391,7 +396,7 @@ class GatewayTest {
 
   @Test
   void redirectsToAKnownDatacenterBeforeItValidates() {
-    var known = gateway.execute(forwardable("dc2"), new Touch("", false));
+    var known = route(forwardable("dc2"), new Touch("", false));
     var unknown = gateway.execute(forwardable("dc3"), new Touch("a", false));
 
     assertRedirected(known, new Destination.Datacenter("dc2"), Motive.REQUIRED);

@@ -40,6 +40,12 @@ class MissingStateTest {
     return node.server.gateway().read(envelope, new KvReads.Get(Key.of("a")), QueryOptions.STALE);
   }
 
+  private CompletableFuture<?> routedRead() {
+    Gateway gateway = node.server.gateway();
+    Admitted admitted = gateway.admit(forwardable).join();
+    return gateway.run(admitted, new KvReads.Get(Key.of("a")), QueryOptions.STALE);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"VERIFYING", "RESTORING", "REPLAYING", "WAITING"})
   void failsAsWithoutALeader(Phase phase) {
@@ -66,13 +72,13 @@ class MissingStateTest {
     node.log.follow(Duration.ZERO);
     node.log.nameLeader("other");
 
-    assertRedirected(staleRead(forwardable), Destination.LEADER, Motive.PREFERRED);
+    assertRedirected(routedRead(), Destination.LEADER, Motive.PREFERRED);
   }
 
   @Test
   void asksOtherServersWithoutALeaderAndAnswersOnceItHasLoadedItsState() {
     enter(Phase.REPLAYING);
-    assertRedirected(staleRead(forwardable), Destination.ANY_SERVER, Motive.FAILED);
+    assertRedirected(routedRead(), Destination.ANY_SERVER, Motive.FAILED);
 
     enter(Phase.LOADED);
     assertThat(staleRead(forwardable)).isCompleted();

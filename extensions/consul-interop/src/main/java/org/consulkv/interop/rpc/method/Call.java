@@ -1,5 +1,7 @@
 package org.consulkv.interop.rpc.method;
 
+import org.consulkv.server.engine.gateway.Routed;
+import org.consulkv.server.engine.gateway.Redirect;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
@@ -211,12 +213,22 @@ final class Call extends CallRequest implements Admission {
   /// Ends this pass through the gateway; the [RetryLoop] decides what follows.
   @Override
   public void fail(Throwable failure) {
-    if (running.isDone()) {
-      return;
+    if (!running.isDone()) {
+      retries().failed(failure);
     }
-    CallForwarder retries = Objects.requireNonNullElseGet(forwarder, () -> new CallForwarder(this));
-    forwarder = retries;
-    retries.loop.failed(failure);
+  }
+
+  @Override
+  public void redirected(Redirect redirect) {
+    if (!running.isDone()) {
+      retries().redirected(redirect);
+    }
+  }
+
+  private RetryLoop retries() {
+    CallForwarder known = Objects.requireNonNullElseGet(forwarder, () -> new CallForwarder(this));
+    forwarder = known;
+    return known.loop;
   }
 
   /// Ends the call with an error. That of a read may be caused by the shutdown or degradation of
@@ -342,6 +354,11 @@ final class Call extends CallRequest implements Admission {
               }
 
               @Override
+              public void redirected(Redirect redirect) {
+                Call.this.redirected(redirect);
+              }
+
+              @Override
               public void fail(RuntimeException failure) {
                 answer.completeExceptionally(failure);
               }
@@ -367,11 +384,26 @@ final class Call extends CallRequest implements Admission {
 
   /// Runs an action. The future completes on the loop.
   <R extends @Nullable Object> CompletableFuture<R> run(Action<R> action) {
-    return follow(gateway().run(admitted(), action, options()))
+    return whenAnswered(gateway().run(admitted(), action, options()))
         .thenApply(answered -> {
           freshness = answered.freshness();
           return answered.value();
         });
+  }
+
+  /// Continues a translation on the loop if its operation has run here. A redirect drops the rest
+  /// of the translation, which the next agent runs from its start.
+  <R extends @Nullable Object> CompletableFuture<Routed.Answered<R>> whenAnswered(
+      CompletableFuture<Routed<R>> operation) {
+    return follow(operation)
+        .thenCompose(routed ->
+            switch (routed) {
+              case Routed.Answered<R> answered -> CompletableFuture.completedFuture(answered);
+              case Routed.Redirected<R>(Redirect redirect) -> {
+                redirected(redirect);
+                yield new CompletableFuture<Routed.Answered<R>>();
+              }
+            });
   }
 
   /// Runs an action whose result is the whole reply.

@@ -62,7 +62,7 @@ final class CertificateMethods {
 
   static CompletableFuture<?> whenCreated(Call call) {
     requireEnabled(call);
-    return call.follow(CaOperations.whenCreated(call.gateway(), call.admitted()));
+    return call.whenAnswered(CaOperations.whenCreated(call.gateway(), call.admitted()));
   }
 
   private static CompletableFuture<Answer> roots(Call call) {

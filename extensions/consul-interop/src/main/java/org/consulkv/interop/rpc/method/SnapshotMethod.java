@@ -1,5 +1,8 @@
 package org.consulkv.interop.rpc.method;
 
+import org.consulkv.server.engine.error.LogErrors;
+import org.jspecify.annotations.Nullable;
+import org.consulkv.server.engine.gateway.Routed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,51 +131,46 @@ final class SnapshotMethod implements Snapshots {
       methods
           .server
           .gateway()
-          .admit(envelope, Admission.of(Placement.ANY_SERVER, this::run, this::fail));
+          .admit(envelope, Admission.of(Placement.ANY_SERVER, this::run, this::redirected, outcome::completeExceptionally));
     }
 
     private void run(Admitted admitted) {
       Gateway gateway = methods.server.gateway();
-      CompletableFuture<Outcome> result;
       if (request.restores()) {
         var restore =
             new SnapshotOperations.Restore(
                 archive, methods.agent.config().process().spool(), false);
-        result =
-            gateway
-                .run(admitted, restore, QueryOptions.DEFAULT)
-                .thenApply(_ -> to -> to.begin(Snapshots.reply("", 0, ReplicaStatus.Contact.NONE)));
+        follow(
+            gateway.run(admitted, restore, QueryOptions.DEFAULT),
+            _ -> to -> to.begin(Snapshots.reply("", 0, ReplicaStatus.Contact.NONE)));
       } else {
         long stateMark = OutputBudget.PROCESS.stateMark();
-        result =
-            gateway
-                .run(
-                    admitted,
-                    SnapshotOperations.Save.NATIVE,
-                    request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
-                .thenApply(export ->
-                    to ->
-                        save(
-                            export.value().archive(), export.freshness(), stateMark, admitted, to));
+        QueryOptions options = request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT;
+        follow(
+            gateway.run(admitted, SnapshotOperations.Save.NATIVE, options),
+            it -> to -> save(it.value().archive(), it.freshness(), stateMark, admitted, to));
       }
+    }
+
+    private <R extends @Nullable Object> void follow(
+        CompletableFuture<Routed<R>> operation, Function<Routed.Answered<R>, Outcome> next) {
       AsyncErrors.whenDone(
-          result,
-          (next, failure) -> {
-            if (failure == null) {
-              outcome.complete(next);
-            } else {
-              fail(failure);
+          operation,
+          (routed, failure) -> {
+            switch (routed) {
+              case null -> outcome.completeExceptionally(failure);
+              case Routed.Answered<R> answered -> outcome.complete(next.apply(answered));
+              case Routed.Redirected<R>(Redirect redirect) -> redirected(redirect);
             }
           });
     }
 
     /// An archive that this server has begun to read cannot go elsewhere.
-    private void fail(Throwable failure) {
-      if (AsyncErrors.cause(failure) instanceof Redirect redirect
-          && !(request.restores() && redirect.motive() == Redirect.Motive.FAILED)) {
-        outcome.complete(to -> relay(redirect.destination(), to));
+    private void redirected(Redirect redirect) {
+      if (request.restores() && redirect.motive() == Redirect.Motive.FAILED) {
+        outcome.completeExceptionally(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
       } else {
-        outcome.completeExceptionally(failure);
+        outcome.complete(to -> relay(redirect.destination(), to));
       }
     }
 
