@@ -66,7 +66,7 @@ class OperationsTest {
               "connects a secondary datacenter's server to the primary"),
           entry("interop.takeover.TakeoverSetup", "pauses writes and the expiry of sessions"),
           entry("interop.InteropExtension", "gives a server the snapshot format of Consul"),
-          entry("routing.operation.OperationHandler", "checks the fences of writes"),
+          entry("routing.operation.OperationExecutor", "checks the fences of writes"),
           entry("cache.view.Views", "has a ViewHistory of its own, for selections from its views"),
           entry("telemetry.server.StateGauges", "counts the rows of the state for metrics"),
           entry(
@@ -94,7 +94,7 @@ class OperationsTest {
           "waits for its own registration",
           "embedded.EmbeddedCluster",
           "controls its servers for the program that embeds them",
-          "routing.operation.OperationHandler",
+          "routing.operation.OperationExecutor",
           "runs the operations of a server's own agent",
           "mesh.MeshExtension",
           "creates the configuration entries of its own configuration",

@@ -68,6 +68,9 @@ public final class Cluster {
   /// Null on a client agent.
   private final @Nullable OperationHandler handler;
 
+  /// Null on a client agent.
+  private final @Nullable OperationAdmission admission;
+
   private final Map<Class<?>, RemoteOperation<?, ?>> declarations = new ConcurrentHashMap<>();
 
   /// The datacenters for which [#compare] has a call running.
@@ -98,18 +101,17 @@ public final class Cluster {
     this.workers = workers;
     positions = new Positions(router, server);
     retryable = new RetryableWrites(router, server, methods);
-    handler =
-        server
-            .map(it ->
-                new OperationHandler(
-                    it,
-                    methods,
-                    workers,
-                    requestLog,
-                    router::nanos,
-                    1 + router.randomSource().below(Long.MAX_VALUE)))
-            .orElse(null);
-    parts = new RoutedOperation.Parts(router, positions, workers, handler);
+    OperationExecutor executor = null;
+    if (server.isPresent()) {
+      long process = 1 + router.randomSource().below(Long.MAX_VALUE);
+      executor = new OperationExecutor(server.get(), workers, requestLog, process);
+      admission = new OperationAdmission(server.get(), methods, workers);
+      handler = new OperationHandler(server.get(), methods, workers, admission, router::nanos);
+    } else {
+      admission = null;
+      handler = null;
+    }
+    parts = new RoutedOperation.Parts(router, positions, workers, executor);
   }
 
   /// Lets this agent send these operations. A server also runs them for other agents.
@@ -290,8 +292,8 @@ public final class Cluster {
   /// A server admits each call for this datacenter, and each that it receives.
   private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> route(
       Call<O, R> call) {
-    return handler == null
+    return admission == null
         ? RoutedOperation.start(parts, call, AuditTrail.NONE)
-        : handler.admit(call, trail -> RoutedOperation.start(parts, call, trail));
+        : admission.admit(call, trail -> RoutedOperation.start(parts, call, trail));
   }
 }

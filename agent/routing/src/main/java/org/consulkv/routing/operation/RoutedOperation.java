@@ -52,12 +52,12 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
 
   /// What all operations of an agent share.
   ///
-  /// @param handler null on a client agent
+  /// @param executor null on a client agent
   record Parts(
       Router router,
       Positions positions,
       CallWorkers workers,
-      @Nullable OperationHandler handler) {}
+      @Nullable OperationExecutor executor) {}
 
   private RoutedOperation(Parts parts, Call<O, R> call, AuditTrail trail) {
     this.parts = parts;
@@ -105,9 +105,9 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
 
   @Override
   public void runHere(@Nullable WriteAttempt attempt, boolean readsHere) {
-    OperationHandler handler = parts.handler();
+    OperationExecutor executor = parts.executor();
     boolean isInquiry = attempt != null && attempt.isInquiry();
-    if (handler == null || (call.origin().isSelf() && call.declared().has(Trait.RESOLVES_TOKEN))) {
+    if (executor == null || (call.origin().isSelf() && call.declared().has(Trait.RESOLVES_TOKEN))) {
       loop.redirected(Redirect.TO_SERVER);
     } else if (isRemote()) {
       loop.redirected(Redirect.to(new Destination.Datacenter(call.options().datacenter())));
@@ -115,7 +115,7 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
       loop.redirected(Redirect.TO_LEADER);
     } else {
       AsyncErrors.whenDone(
-          AsyncErrors.attempt(() -> handler.run(call.attempting(attempt), trail)),
+          AsyncErrors.attempt(() -> executor.run(call.attempting(attempt), trail)),
           (reply, failure) -> {
             if (failure == null) {
               result.complete(reply);
@@ -133,7 +133,9 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
       return call.origin().isSelf() ? Optional.of(Redirect.TO_SERVER) : Optional.empty();
     }
     boolean mayNeedLeader = needsLeader() || call.declared().has(Trait.MAY_NEED_LEADER);
-    return mayNeedLeader && LogErrors.isNoLeader(failure) ? Optional.of(Redirect.TO_LEADER) : Optional.empty();
+    return mayNeedLeader && LogErrors.isNoLeader(failure)
+        ? Optional.of(Redirect.TO_LEADER)
+        : Optional.empty();
   }
 
   private boolean needsLeader() {
@@ -225,7 +227,7 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
   /// A long reply counts as input until its callbacks have run, because the replies to many calls
   /// can arrive faster than they are decoded. So does all that is decoded from it meanwhile.
   private void deliver(OperationReply reply, ReplyHeader header, int bytes) {
-    if (parts.handler() == null) {
+    if (parts.executor() == null) {
       parts.router().leaderReported(server -> server.id().equals(reply.leader()));
     }
     if (reply.failure().isPresent()) {

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// gateway, or one call to another agent. After each try that fails, the loop asks the
 /// [RetryPolicy], and does what that says. Nothing else repeats a request that has failed.
 ///
-/// A front end starts the first try itself, and needs a loop only when that has [#failed] or
-/// was [#redirected].
+/// A front end starts the first try itself, and needs a loop only when that has [#failed] or was
+/// [#redirected].
 ///
 /// **Invariants.**
 ///

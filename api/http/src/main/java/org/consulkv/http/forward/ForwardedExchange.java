@@ -154,7 +154,7 @@ final class ForwardedExchange extends ReceivedExchange {
   }
 
   private ForwardedResponse response(Response reply, byte[] body) {
-    return ForwardedResponse.of(reply, body, header(), request.attempt().isPresent());
+    return ForwardedResponse.of(reply, body, header());
   }
 
   @Override

@@ -13,11 +13,11 @@ import org.consulkv.server.engine.log.TermPosition;
 /// The response to a forwarded request.
 ///
 /// @param lines header lines, each with its line end
-/// @param applied for release 2.1, as in the header
+/// @param applied unused; a released field stays in its schema
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
 ///   stream
 /// @param header a state that includes the response; empty if the attempt was refused
-/// @param position for the next attempt; empty unless the request had one
+/// @param position for the next attempt; empty unless the attempt was refused
 /// @param isRefused whether the attempt had no effect, and there is no response
 public record ForwardedResponse(
     int status,
@@ -40,25 +40,16 @@ public record ForwardedResponse(
         200, Bytes.EMPTY, Bytes.EMPTY, 0, true, Optional.of(header), Optional.empty(), false);
   }
 
-  /// @param isAttempt whether the request had an attempt
-  static ForwardedResponse of(Response reply, byte[] body, ReplyHeader header, boolean isAttempt) {
+  static ForwardedResponse of(Response reply, byte[] body, ReplyHeader header) {
     return new ForwardedResponse(
         reply.status(),
         Bytes.owning(reply.lines()),
         Bytes.owning(body),
-        header.applied(),
+        0,
         false,
         Optional.of(header),
-        isAttempt ? Optional.of(header.position()) : Optional.empty(),
+        Optional.empty(),
         false);
-  }
-
-  /// The header, with the parts that release 2.1 sends beside it.
-  ReplyHeader wholeHeader() {
-    ReplyHeader sent = header.orElse(ReplyHeader.NONE);
-    return sent.applied() != 0
-        ? sent
-        : sent.at(position.map(TermPosition::term).orElse(0L), applied);
   }
 
   /// Whether it reports an [OverloadException]. Other errors of that kind name no time to retry.

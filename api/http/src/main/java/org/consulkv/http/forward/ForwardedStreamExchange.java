@@ -54,7 +54,7 @@ final class ForwardedStreamExchange extends ReceivedExchange {
     reply.sendBody(
         new BufferedOutputStream(out, HttpLimits.PIECE_BYTES),
         (body, pieces) -> {
-          var head = ForwardedResponse.of(reply, new byte[0], header(), false);
+          var head = ForwardedResponse.of(reply, new byte[0], header());
           pieces.write(LengthPrefixed.of(head.encoded()).shared());
           body.writeTo(pieces);
         });

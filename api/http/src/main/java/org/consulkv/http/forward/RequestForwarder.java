@@ -2,17 +2,16 @@ package org.consulkv.http.forward;
 
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig.QueryConfig;
+import org.consulkv.http.forward.ForwardedWaits.TimelineChanged;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.read.ReadOptions;
@@ -32,7 +31,6 @@ import org.consulkv.ports.Timers;
 import org.consulkv.routing.retry.RetryLoop;
 import org.consulkv.routing.retry.RetryableWrites;
 import org.consulkv.routing.retry.Routable;
-import org.consulkv.routing.router.OpenCalls;
 import org.consulkv.routing.router.Positions;
 import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.routing.router.RoutedCall;
@@ -40,7 +38,6 @@ import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Hop;
 import org.consulkv.routing.router.RoutedCall.Trait;
 import org.consulkv.routing.router.Router;
-import org.consulkv.routing.router.Timelines;
 import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.ApiException;
@@ -86,11 +83,7 @@ public final class RequestForwarder implements Forwarder {
   /// Null on a client agent.
   private final @Nullable StartupReads startup;
 
-  /// The answers to blocking queries that wait on any server of a datacenter, with its name.
-  private final OpenCalls<String> waiting = new OpenCalls<>();
-
-  /// When this agent has last noticed that the history of a datacenter was replaced, by its name.
-  private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
+  private final ForwardedWaits waiting;
 
   /// @param mayBlock runs blocking work
   public RequestForwarder(Agent agent, WaitTimes waits, Executor mayBlock) {
@@ -106,28 +99,7 @@ public final class RequestForwarder implements Forwarder {
     retryable = agent.cluster().retryableWrites();
     streams = new StreamingForwarder(timers, positions, mayBlock);
     startup = agent.server().map(it -> new StartupReads(agent, it.replica(), waits)).orElse(null);
-    agent.cluster().timelines().onChange(this::timelineChanged);
-  }
-
-  /// A query that has moved to a server with another history may wait there for an index that means
-  /// nothing, and miss the changes below it.
-  private void timelineChanged(String datacenter, Timelines.Change change) {
-    if (change != Timelines.Change.NEW_SERVER) {
-      String name = datacenter.isEmpty() ? agent.config().node().datacenter() : datacenter;
-      replacedNanos.put(name, agent.clock().nanos());
-      waiting.forEach((answer, target) -> {
-        if (target.equals(name)) {
-          answer.completeExceptionally(new TimelineChanged());
-        }
-      });
-    }
-  }
-
-  /// Ends a forwarded wait, so that its query is repeated without one.
-  private static final class TimelineChanged extends ApiException {
-    TimelineChanged() {
-      super(ErrorKind.REFUSED, "the history of the servers was replaced");
-    }
+    waiting = new ForwardedWaits(agent);
   }
 
   @Override
@@ -383,8 +355,7 @@ public final class RequestForwarder implements Forwarder {
                 ? other
                 : router.datacenter();
         waiting.add(answer, name);
-        Long replaced = replacedNanos.get(name);
-        if (replaced != null && replaced - request.startNanos() > 0 && !isRepeatedWithoutWait) {
+        if (!isRepeatedWithoutWait && waiting.isReplacedSince(name, request.startNanos())) {
           answer.completeExceptionally(new TimelineChanged());
         }
       }
@@ -421,7 +392,7 @@ public final class RequestForwarder implements Forwarder {
 
     private Answer decode(Bytes encoded, @Nullable WriteAttempt attempt) {
       ForwardedResponse response = ForwardedResponse.decode(encoded);
-      ReplyHeader header = response.wholeHeader();
+      ReplyHeader header = response.header().orElse(ReplyHeader.NONE);
       return new Answer(
           header.isLeaderless(),
           (isRead() && !request.query().has("index")) || response.status() >= 500,

@@ -165,7 +165,7 @@ final class StreamingForwarder {
     /// The response to the client, which closes this when it is released.
     Response reply(ApiRequest request, Destination place) throws IOException {
       ForwardedResponse head = ForwardedResponse.decode(LengthPrefixed.read(in));
-      ReplyHeader header = head.wholeHeader();
+      ReplyHeader header = head.header().orElse(ReplyHeader.NONE);
       positions.add(header, request.isWrite());
       if (request.isWrite() && place instanceof Destination.Leader) {
         positions.reached(header.applied()).join();

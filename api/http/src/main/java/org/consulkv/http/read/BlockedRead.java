@@ -1,7 +1,6 @@
 package org.consulkv.http.read;
 
 import java.util.Objects;
-import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -13,6 +12,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;

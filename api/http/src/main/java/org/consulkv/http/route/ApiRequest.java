@@ -1,8 +1,5 @@
 package org.consulkv.http.route;
 
-import org.consulkv.server.engine.error.LogErrors;
-import org.consulkv.server.engine.gateway.Routed;
-import org.consulkv.server.engine.gateway.Redirect;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -29,12 +26,15 @@ import org.consulkv.routing.retry.RetryLoop;
 import org.consulkv.routing.retry.Routable;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Admission;
 import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Deadline;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Priority;
+import org.consulkv.server.engine.gateway.Redirect;
+import org.consulkv.server.engine.gateway.Routed;
 import org.consulkv.server.engine.log.NoOutcomeException;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplayedException;

@@ -1,10 +1,10 @@
 package org.consulkv.http.route;
 
-import org.consulkv.server.engine.gateway.Redirect;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.routing.retry.RetryLoop;
 import org.consulkv.routing.retry.RetryableWrites;
+import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
 

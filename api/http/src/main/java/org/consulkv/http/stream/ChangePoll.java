@@ -1,6 +1,5 @@
 package org.consulkv.http.stream;
 
-import org.consulkv.server.engine.gateway.Redirect;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +12,7 @@ import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus.Contact;

@@ -1,6 +1,5 @@
 package org.consulkv.mesh.ca;
 
-import org.consulkv.server.engine.gateway.Routed;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -10,6 +9,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.Routed;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;

@@ -1,6 +1,5 @@
 package org.consulkv.server.engine.gateway;
 
-import org.consulkv.server.engine.gateway.Routed.Answered;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +12,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.OverloadException;
+import org.consulkv.server.engine.gateway.Routed.Answered;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;

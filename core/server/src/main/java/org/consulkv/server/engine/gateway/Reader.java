@@ -5,8 +5,8 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.state.Indexed;
 
-/// Receives the result of a read. Exactly one of `answer`, `redirected` and `fail` is called, unless
-/// its wait is cancelled. There may be very many, so each should use little memory.
+/// Receives the result of a read. Exactly one of `answer`, `redirected` and `fail` is called,
+/// unless its wait is cancelled. There may be very many, so each should use little memory.
 ///
 /// Threading: the thread that started the read, or later the executor of its [Envelope].
 public interface Reader<R> {

@@ -111,7 +111,10 @@ record Routing(String datacenter, String primary, @Nullable ReplicaStatus replic
     return new Redirect(
         Destination.ANY_SERVER,
         motive == Motive.FAILED ? motive : Motive.REQUIRED,
-        Optional.of(isRead ? replica.refusal() : new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER)));
+        Optional.of(
+            isRead
+                ? replica.refusal()
+                : new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER)));
   }
 
   /// Whether the primary datacenter must run an operation. One that cannot be forwarded runs here,

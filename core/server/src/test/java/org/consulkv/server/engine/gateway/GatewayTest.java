@@ -22,7 +22,6 @@ import org.consulkv.server.engine.gateway.Redirect.Motive;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
@@ -160,14 +159,16 @@ class GatewayTest {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     Admitted admitted =
         gateway.admit(Envelope.of(Caller.of(token::get, audit), Runnable::run)).join();
-    assertThat(gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT).join().valueHere())
+    assertThat(
+            gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT).join().valueHere())
         .isEqualTo("a/1");
 
     token.set(token("b/", Access.WRITE));
 
     assertThat(gateway.run(admitted, new Touch("a/2", false), QueryOptions.DEFAULT).exceptionNow())
         .isInstanceOf(PermissionDeniedException.class);
-    assertThat(gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT).join().valueHere())
+    assertThat(
+            gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT).join().valueHere())
         .isEqualTo("b/1");
   }
 
@@ -208,9 +209,7 @@ class GatewayTest {
                         current -> current.require(Permission.of(Access.WRITE, Key.of("a/1")))))
             .join();
     gateway.admitAfter(
-        work,
-        admitted,
-        Admission.here(_ -> answer.complete(true), answer::completeExceptionally));
+        work, admitted, Admission.here(_ -> answer.complete(true), answer::completeExceptionally));
     return answer;
   }
 
@@ -351,8 +350,7 @@ class GatewayTest {
   void redirectsAWriteToTheLeaderAndRunsItIfThisServerIsElected() {
     Envelope envelope = forwardable("");
     node.log.lead(false);
-    assertRedirected(
-        route(envelope, new Touch("a", false)), Destination.LEADER, Motive.REQUIRED);
+    assertRedirected(route(envelope, new Touch("a", false)), Destination.LEADER, Motive.REQUIRED);
 
     node.log.lead(true);
     assertThat(gateway.execute(envelope, new Touch("a", false))).isCompletedWithValue("a");
@@ -374,16 +372,16 @@ class GatewayTest {
     node.log.nameLeader("other");
     node.log.health().set(new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, ""));
     Envelope envelope = forwardable("");
-    var read = gateway.run(gateway.admit(envelope).join(), new KvReads.Entries(Key.of("")), QueryOptions.STALE);
+    var read =
+        gateway.run(
+            gateway.admit(envelope).join(), new KvReads.Entries(Key.of("")), QueryOptions.STALE);
     assertRedirected(read, Destination.LEADER, Motive.PREFERRED);
 
     node.log.health().set(ServerCondition.HEALTHY);
     Envelope back = envelope.with(envelope.target().readingHere());
 
     assertRedirected(
-        route(back, new AutopilotOperations.Health()),
-        Destination.LEADER,
-        Motive.REQUIRED);
+        route(back, new AutopilotOperations.Health()), Destination.LEADER, Motive.REQUIRED);
   }
 
   @Test

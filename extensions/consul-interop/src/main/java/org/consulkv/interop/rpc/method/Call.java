@@ -1,7 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import org.consulkv.server.engine.gateway.Routed;
-import org.consulkv.server.engine.gateway.Redirect;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
@@ -46,6 +44,8 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.Priority;
 import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.gateway.Redirect;
+import org.consulkv.server.engine.gateway.Routed;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus;

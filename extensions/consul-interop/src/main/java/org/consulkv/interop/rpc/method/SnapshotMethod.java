@@ -1,8 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import org.consulkv.server.engine.error.LogErrors;
-import org.jspecify.annotations.Nullable;
-import org.consulkv.server.engine.gateway.Routed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +28,7 @@ import org.consulkv.server.cluster.operator.SnapshotArchive;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Admission;
 import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Charge;
@@ -38,11 +36,13 @@ import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.Redirect;
+import org.consulkv.server.engine.gateway.Routed;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Permission;
+import org.jspecify.annotations.Nullable;
 
 /// Saves or restores a snapshot. A save returns this project's own format, because Consul's cannot
 /// hold all of the state, and the protocol has no place for a warning. Consul's command line
@@ -131,7 +131,13 @@ final class SnapshotMethod implements Snapshots {
       methods
           .server
           .gateway()
-          .admit(envelope, Admission.of(Placement.ANY_SERVER, this::run, this::redirected, outcome::completeExceptionally));
+          .admit(
+              envelope,
+              Admission.of(
+                  Placement.ANY_SERVER,
+                  this::run,
+                  this::redirected,
+                  outcome::completeExceptionally));
     }
 
     private void run(Admitted admitted) {
