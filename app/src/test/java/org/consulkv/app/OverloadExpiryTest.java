@@ -10,9 +10,11 @@ import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 
 /// Abandoned reads keep a queue of a server overloaded, while its listener has time for renewals.
+@ProcessTier
 class OverloadExpiryTest {
   @Test
   void abandonedReadsExtendNoTtl() throws IOException {
