@@ -146,6 +146,11 @@ class RelayedDeadlineTest {
   @Test
   void learnsOfAClientThatHadLeftBeforeItsWriteWasSent() throws Exception {
     try (RawClient client = RawClient.to(clientAgent)) {
+      // A slow agent drops the first request of a connection whose client has left.
+      client.put(PATH, "");
+      nextWrite().ok();
+      assertThat(client.answer().status()).isEqualTo(200);
+
       client.put(PATH, "").put(PATH, "").shutdownOutput();
       ApiRequest first = nextWrite();
       Await.until(() -> hasCallerLeft(first));
