@@ -443,6 +443,6 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static boolean isUpgrading(Server server) {
-    return server.store().snapshot().version() < StateVersion.NAMED_AGENTS;
+    return server.stateVersion() < StateVersion.NAMED_AGENTS;
   }
 }
