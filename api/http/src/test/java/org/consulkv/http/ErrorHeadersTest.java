@@ -6,7 +6,6 @@ import java.io.IOException;
 import org.consulkv.http.listener.ErrorHeaders;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.http.listener.Response;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,11 +84,6 @@ class ErrorHeadersTest {
         RawClient client = agents.toClientAgent()) {
       assertThat(send(client, "PUT /v1/kv/a?dc=unknown", "", "")).isEqualTo("500 no-server none");
     }
-  }
-
-  @Test
-  void doesNotGuessTheKindOfAnOlderServersError() {
-    assertThat(Response.relayed(500, new byte[0]).lines()).isEmpty();
   }
 
   @Test

@@ -76,7 +76,7 @@ public record ForwardedResponse(
   }
 
   Response reply() {
-    Response reply = Response.relayed(status, lines.shared());
+    Response reply = Response.of(status).headerLines(lines.shared());
     return body.isEmpty() ? reply : reply.body(body.shared());
   }
 }

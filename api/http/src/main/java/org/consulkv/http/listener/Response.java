@@ -71,12 +71,8 @@ public final class Response {
   private boolean isReplay;
   private boolean readOnly;
 
-  /// Whether the [ErrorHeaders] have yet to be added.
-  private boolean lacksErrorHeaders;
-
   private Response(int status) {
     this.status = status;
-    lacksErrorHeaders = status >= 400;
   }
 
   /// An encoded header name, with its colon.
@@ -116,16 +112,6 @@ public final class Response {
     return new Response(status);
   }
 
-  /// A response of another agent. An error of release 2.1 stays without [ErrorHeaders], because its
-  /// status does not show its kind or its effect.
-  ///
-  /// @param lines encoded header lines, each with its line end
-  public static Response relayed(int status, byte[] lines) {
-    Response reply = of(status).headerLines(lines);
-    reply.lacksErrorHeaders = false;
-    return reply;
-  }
-
   /// Adds the [ErrorHeaders] of a request that has changed nothing, unless the status is a success.
   public Response errorKind(ErrorKind kind) {
     return error(kind, ErrorHeaders.Effect.NONE);
@@ -133,23 +119,26 @@ public final class Response {
 
   /// Adds the [ErrorHeaders], unless the status is a success or the response has them.
   public Response error(ErrorKind kind, ErrorHeaders.Effect effect) {
-    return lacksErrorHeaders ? errorLines(ErrorHeaders.lines(kind, effect)) : this;
+    return lacksErrorHeaders() ? errorLines(ErrorHeaders.lines(kind, effect)) : this;
   }
 
-  /// The kind of the error; empty for a success, and for an error that was [#relayed] without one.
+  /// The kind of the error; empty for a success.
   public Optional<ErrorKind> errorKind() {
     completeErrorHeaders();
     return ErrorHeaders.parseKind(headerValue(ErrorHeaders.KIND_NAME));
   }
 
+  private boolean lacksErrorHeaders() {
+    return status >= 400 && headerValue(ErrorHeaders.KIND_NAME).isEmpty();
+  }
+
   private void completeErrorHeaders() {
-    if (lacksErrorHeaders && headerValue(ErrorHeaders.KIND_NAME).isEmpty()) {
+    if (lacksErrorHeaders()) {
       var _ = errorLines(ErrorHeaders.usualLines(status));
     }
   }
 
   private Response errorLines(String lines) {
-    lacksErrorHeaders = false;
     return headerLines(lines.getBytes(ISO_8859_1));
   }
 
@@ -272,7 +261,6 @@ public final class Response {
   private Response refuse() {
     release();
     status = 503;
-    lacksErrorHeaders = true;
     headers.clear();
     return header(CONTENT_TYPE, PLAIN_TEXT).body(NO_ROOM.getBytes(UTF_8));
   }

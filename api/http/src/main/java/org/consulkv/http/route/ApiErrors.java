@@ -10,7 +10,6 @@ import org.consulkv.http.listener.ErrorHeaders.Effect;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.routing.router.RpcErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -137,9 +136,7 @@ public final class ApiErrors {
 
   /// Adds the headers of an error.
   static void addHeaders(Response reply, ApiException error, Progress progress) {
-    // A server of release 2.1 reports as a refusal that it reaches no other one.
-    boolean lacksServer = error.kind() == ErrorKind.REFUSED && RpcErrors.isOutage(error);
-    reply.error(lacksServer ? ErrorKind.NO_SERVER : error.reportedKind(), effect(error, progress));
+    reply.error(error.reportedKind(), effect(error, progress));
     // Limits count per second, and a caller's share is free again when its own requests have ended.
     if (error.kind() == ErrorKind.TOO_MANY_REQUESTS || error instanceof OverloadException) {
       reply.header(Headers.RETRY_AFTER, 1);
