@@ -16,8 +16,8 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiConfig;
-import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RequestHead;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -108,10 +108,9 @@ public final class ApiDispatcher implements RequestHandlers {
           ? redirect(method, new RequestPath(path.text() + "/"), target)
           : outside(method, path.text(), head.headers());
     }
-    var request = new ApiRequest(api, route, method, path, target, head.headers(), null);
-    // Now, because a long head has its turn. Errors are reported when the request is handled.
-    var _ = request.parseQuery();
-    return new RouteHandler(request, !request.isWrite() || writers.contains(client), audit);
+    // The query is parsed now, because a long head has its turn.
+    var parsed = RequestHead.parse(api, route, method, path, target, head.headers(), null);
+    return new RouteHandler(parsed, !parsed.isWrite() || writers.contains(client), audit);
   }
 
   @Override
@@ -128,8 +127,8 @@ public final class ApiDispatcher implements RequestHandlers {
       RequestPath path = RequestPath.of(target);
       return Optional.ofNullable(routes.find(path.text()))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
-          .map(route -> new ApiRequest(api, route, method, path, target, headers, origin))
-          .map(request -> new RouteHandler(request, true, audit));
+          .map(route -> RequestHead.parse(api, route, method, path, target, headers, origin))
+          .map(head -> new RouteHandler(head, true, audit));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }

@@ -13,6 +13,7 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequestBudget;
+import org.consulkv.http.route.RequestHead;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.security.audit.AuditLog;
 import org.consulkv.http.security.audit.AuditedExchange;
@@ -50,100 +51,105 @@ final class RouteHandler implements RequestHandler {
     static final QueryParameters RULE = new QueryParameters();
   }
 
-  private final ApiRequest request;
+  private final RequestHead head;
   private final boolean mayWrite;
   private final AuditLog audit;
   private @Nullable CompletableFuture<Void> largeAdmitted;
 
   /// @param mayWrite false for a write from outside `allow_write_http_from`
-  RouteHandler(ApiRequest request, boolean mayWrite, AuditLog audit) {
-    this.request = request;
+  RouteHandler(RequestHead head, boolean mayWrite, AuditLog audit) {
+    this.head = head;
     this.mayWrite = mayWrite;
     this.audit = audit;
   }
 
   @Override
   public long bodyLimit() {
-    return request.bodyLimit();
+    return head.bodyLimit();
   }
 
   @Override
   public CompletableFuture<Void> admitLarge() {
     if (largeAdmitted == null) {
-      var _ = request.parseQuery(); // for the token
-      largeAdmitted = RequestBudget.admitLarge(request, request.guard());
+      largeAdmitted = RequestBudget.admitLarge(head);
     }
     return largeAdmitted;
   }
 
   @Override
   public CallerId callerId(CallerId address) {
-    return RequestBudget.knownCallerId(request, address);
+    return RequestBudget.knownCallerId(head, address);
   }
 
   @Override
   public CompletableFuture<Boolean> hasAnyPermission() {
-    return RequestBudget.hasAnyPermission(request);
+    return RequestBudget.hasAnyPermission(head);
   }
 
   @Override
   public boolean streamsBody() {
-    return mayWrite && request.streamsBody();
+    return mayWrite && head.streamsBody();
   }
 
   @Override
   public void handle(Exchange exchange) {
-    if (request.route().has(Route.Trait.LONG_RUNNING)
-        || request.route().has(Route.Trait.STREAMS_BODY)) {
+    if (head.route().has(Route.Trait.LONG_RUNNING) || head.route().has(Route.Trait.STREAMS_BODY)) {
       exchange.trace().waitUntilEnd();
     }
-    QueryString.Malformed malformed = request.parseQuery();
-    request.begin(audit.isEnabled() ? new AuditedExchange(exchange, request, audit) : exchange);
+    var request =
+        new ApiRequest(
+            head,
+            exchange,
+            audit.isEnabled()
+                ? (plain, its) -> new AuditedExchange(plain, its, audit)
+                : (plain, _) -> plain);
     try {
-      Runnable refusal = refusal(malformed);
+      Runnable refusal = refusal(request);
       if (refusal != null) {
-        request.serveHere(false, refusal);
+        request.passes().serveHere(false, refusal);
       } else if (RequestBudget.isLarge(request)) {
         request.follow(
             admitLarge().handle((_, denial) -> Optional.ofNullable(denial)),
-            denial -> denial.ifPresentOrElse(this::refuse, this::serve));
+            denial ->
+                denial.ifPresentOrElse(reason -> refuse(request, reason), () -> serve(request)));
       } else {
-        serve();
+        serve(request);
       }
     } catch (ApiException refused) {
-      refuse(refused);
+      refuse(request, refused);
     }
   }
 
-  private void serve() {
+  private void serve(ApiRequest request) {
     if (EventStream.isRequestedBy(request)) {
-      request.serveHere(true, () -> EventStream.open(request));
+      request.passes().serveHere(true, () -> EventStream.open(request));
       return;
     }
-    RuntimeException overload = request.api().forwarder().refuseOnArrival(request);
+    RuntimeException overload = head.api().forwarder().refuseOnArrival(request);
     if (overload == null) {
-      request.api().forwarder().serveInTurn(request, this::refuseCheaply);
+      head.api().forwarder().serveInTurn(request, reason -> refuseCheaply(request, reason));
     } else {
-      refuseCheaply(overload);
+      refuseCheaply(request, overload);
     }
   }
 
-  private void refuseCheaply(RuntimeException reason) {
+  private void refuseCheaply(ApiRequest request, RuntimeException reason) {
     if (audit.isEnabled()) {
-      refuse(reason);
+      refuse(request, reason);
     } else {
       request.sendError(reason);
     }
   }
 
-  private void refuse(Throwable reason) {
-    request.serveHere(false, () -> request.fail(reason));
+  private void refuse(ApiRequest request, Throwable reason) {
+    request.passes().serveHere(false, () -> request.fail(reason));
   }
 
   /// Returns the step that answers a request which must not reach its endpoint; otherwise null.
   ///
   /// @throws ApiException if the request is refused with the usual form of an error
-  private @Nullable Runnable refusal(QueryString.@Nullable Malformed malformed) {
+  private @Nullable Runnable refusal(ApiRequest request) {
+    QueryString.Malformed malformed = head.malformed();
     if (malformed instanceof QueryString.TooManyParameters) {
       throw ApiRequest.badRequest("Bad request: " + malformed.getMessage());
     }
@@ -152,69 +158,74 @@ final class RouteHandler implements RequestHandler {
     }
     if (request.origin().isEmpty() && isBlocked()) {
       return text(
+          request,
           request.reply(403).errorKind(ErrorKind.BLOCKED),
           "Endpoint is blocked by agent configuration");
     }
-    if (request.methodName().equals("OPTIONS")) {
-      return this::sendAllowedMethods;
+    if (head.methodName().equals("OPTIONS")) {
+      return () -> sendAllowedMethods(request);
     }
-    if (!request.hasMethod()) {
+    if (!head.hasMethod()) {
       return text(
-          request.reply(405).header(Headers.ALLOW, request.route().allowWhenRefused()),
-          "method " + request.methodName() + " not allowed");
+          request,
+          request.reply(405).header(Headers.ALLOW, head.route().allowWhenRefused()),
+          "method " + head.methodName() + " not allowed");
     }
     if (!mayWrite) {
       throw new ApiException(ErrorKind.FORBIDDEN, ErrorKind.BLOCKED, "Access is restricted");
     }
     refuseNamespaces();
-    if (request.route().concernsOneAgent()) {
-      request.api().intendedAgent().requireName(request);
-      if (!request.route().has(Route.Trait.MAY_BE_AGENTLESS)) {
-        request.api().intendedAgent().requireAddress(request);
+    if (head.route().concernsOneAgent()) {
+      head.api().intendedAgent().requireName(request);
+      if (!head.route().has(Route.Trait.MAY_BE_AGENTLESS)) {
+        head.api().intendedAgent().requireAddress(request);
       }
     }
-    if (!request.query().isEmpty()) {
+    if (!head.query().isEmpty()) {
       Parameters.RULE.check(request);
     }
-    if (request.exchange().bodyLength() > 0 && request.methodName().equals("GET")) {
+    if (request.exchange().bodyLength() > 0 && head.methodName().equals("GET")) {
       Parameters.RULE.reportBody(request);
     }
     return null;
   }
 
   private boolean isBlocked() {
-    for (String prefix : request.api().config().http().blockEndpoints()) {
-      if (request.path().startsWith(prefix)
-          || (KEYS.startsWith(prefix) && KEY_VIEWS.stream().anyMatch(request.path()::startsWith))) {
+    for (String prefix : head.api().config().http().blockEndpoints()) {
+      if (head.path().text().startsWith(prefix)
+          || (KEYS.startsWith(prefix)
+              && KEY_VIEWS.stream().anyMatch(head.path().text()::startsWith))) {
         return true;
       }
     }
     return false;
   }
 
-  private Runnable text(Response reply, String message) {
+  private Runnable text(ApiRequest request, Response reply, String message) {
     return () -> request.send(reply.plainText(message));
   }
 
-  private void sendAllowedMethods() {
-    Response reply = request.reply(200).header(Headers.ALLOW, request.route().allow());
-    if (!request.route().has(Route.Trait.OPTIONS_RETURNS_JSON)) {
+  private void sendAllowedMethods(ApiRequest request) {
+    Response reply = request.reply(200).header(Headers.ALLOW, head.route().allow());
+    if (!head.route().has(Route.Trait.OPTIONS_RETURNS_JSON)) {
       request.send(reply);
       return;
     }
-    request.json(
-        reply,
-        json -> {
-          json.writeStartObject();
-          json.writeEndObject();
-        });
+    request
+        .responder()
+        .json(
+            reply,
+            json -> {
+              json.writeStartObject();
+              json.writeEndObject();
+            });
   }
 
   /// Other routes than those with the trait accept the names that include the default one.
   private void refuseNamespaces() {
-    boolean strict = request.route().has(Route.Trait.REFUSES_NAMESPACES);
+    boolean strict = head.route().has(Route.Trait.REFUSES_NAMESPACES);
     if (strict
-        || (namesOther("ns", NAMESPACE) && NAMESPACED.matcher(request.route().path()).matches())) {
+        || (namesOther("ns", NAMESPACE) && NAMESPACED.matcher(head.route().path()).matches())) {
       refuseEnterprise("ns", NAMESPACE, "Namespaces");
     }
     if (strict || namesOther("partition", PARTITION)) {
@@ -223,8 +234,8 @@ final class RouteHandler implements RequestHandler {
   }
 
   private boolean namesOther(String parameter, AsciiString header) {
-    String name = request.query().first(parameter);
-    return switch (name.isEmpty() ? request.header(header) : name) {
+    String name = head.query().first(parameter);
+    return switch (name.isEmpty() ? head.headers().get(header, "") : name) {
       case "", "default", "*" -> false;
       default -> true;
     };
@@ -232,9 +243,9 @@ final class RouteHandler implements RequestHandler {
 
   private void refuseEnterprise(String parameter, AsciiString header, String what) {
     String found =
-        !request.query().isEmpty() && !request.query().first(parameter).isEmpty()
+        !head.query().isEmpty() && !head.query().first(parameter).isEmpty()
             ? "query parameter: \"" + parameter + "\""
-            : !request.header(header).isEmpty() ? "header: \"" + header + "\"" : "";
+            : !head.headers().get(header, "").isEmpty() ? "header: \"" + header + "\"" : "";
     if (!found.isEmpty()) {
       throw ApiRequest.badRequest(
           "Bad request: Invalid " + found + " - " + what + " are a Consul Enterprise feature");

@@ -190,7 +190,7 @@ class RelayedDeadlineTest {
   }
 
   private static Deadline deadline(ApiRequest write) {
-    return write.admitted().envelope().deadline();
+    return write.passes().admitted().envelope().deadline();
   }
 
   private static boolean hasCallerLeft(ApiRequest write) {

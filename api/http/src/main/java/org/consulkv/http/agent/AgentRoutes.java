@@ -135,7 +135,7 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
             Listing.ofLocal(members)),
         selected -> {
           var reply = request.reply(200);
-          if (request.hasToken() && members.size() < all.size()) {
+          if (request.passes().hasToken() && members.size() < all.size()) {
             reply.header(Headers.FILTERED, "true");
           }
           selected.send(
@@ -147,7 +147,7 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
 
   /// Lists the members of a datacenter with their releases.
   private void agents(ApiRequest request) {
-    request.requireDatacenter();
+    request.passes().requireDatacenter();
     List<Member> members = request.caller().readable(READABLE, agent.members(false));
     request.follow(
         filters.select(
@@ -248,8 +248,8 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
     request.follow(
         agent.restart(),
         refusal -> {
-          refusal.ifPresent(
-              why -> request.warn("the restart was not announced: " + Quoting.printable(why)));
+          refusal.ifPresent(why ->
+              request.responder().warn("the restart was not announced: " + Quoting.printable(why)));
           request.ok();
         });
   }

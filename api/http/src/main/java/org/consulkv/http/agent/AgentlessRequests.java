@@ -85,7 +85,7 @@ public final class AgentlessRequests {
         request,
         age -> registration.asReceived(age, instanceAddress(request)),
         () -> {
-          request.markChanged();
+          request.responder().markChanged();
           warnIfUnchecked(
               request,
               registration,
@@ -95,7 +95,7 @@ public final class AgentlessRequests {
                   changes.apply(
                       request,
                       toReplace,
-                      () -> agent.registrations().deregisterService(id, request.token()));
+                      () -> agent.registrations().deregisterService(id, request.head().token()));
                 } else {
                   request.ok();
                 }
@@ -122,7 +122,7 @@ public final class AgentlessRequests {
         isUnchecked,
         warns -> {
           if (warns) {
-            request.warn(UNCHECKED);
+            request.responder().warn(UNCHECKED);
           }
           then.run();
         });
@@ -194,12 +194,16 @@ public final class AgentlessRequests {
   void deregister(ApiRequest request, String serviceId, String checkId) {
     long registrant = RegistrantHeader.of(request).id();
     request.follow(
-        request.detectAbandonment(),
+        request.arrival().detectAbandonment(),
         _ ->
             execute(
                 request,
                 new AgentlessOperations.Deregister(
-                    serviceId, checkId, registrant, request.delay(), instanceAddress(request)),
+                    serviceId,
+                    checkId,
+                    registrant,
+                    request.arrival().delay(),
+                    instanceAddress(request)),
                 request::ok));
   }
 
@@ -216,9 +220,11 @@ public final class AgentlessRequests {
     Beat beat = Beat.of(status.text(), storable(output));
     long registrant = RegistrantHeader.of(request).id();
     if (Presences.isRequestedBy(request)) {
-      request.markAgentless();
+      request.responder().markAgentless();
       presences.open(request, new CheckTarget(id, registrant, instanceAddress(request)), "", beat);
-    } else if (request.isAbandoned() && registrant != 0 && status != CheckStatus.CRITICAL) {
+    } else if (request.arrival().isAbandoned()
+        && registrant != 0
+        && status != CheckStatus.CRITICAL) {
       // Our clients never half-close. This one has timed out, and may since have reported a
       // failure.
       throw givenUp();
@@ -294,7 +300,7 @@ public final class AgentlessRequests {
   /// Cancelling ends a blocking query.
   CompletableFuture<Indexed<List<Instance>>> read(
       ApiRequest request, Instances read, QueryOptions options) {
-    request.markAgentless();
+    request.responder().markAgentless();
     return cluster.read(read, CallOptions.of(request.effectiveToken(), options));
   }
 
@@ -305,12 +311,12 @@ public final class AgentlessRequests {
   /// @param action takes the time that the request has waited in this agent
   private void change(ApiRequest request, Function<Duration, Action<Void>> action, Runnable then) {
     request.follow(
-        request.detectAbandonment(),
+        request.arrival().detectAbandonment(),
         abandoned -> {
-          if (abandoned && request.delay().isPositive()) {
+          if (abandoned && request.arrival().delay().isPositive()) {
             throw givenUp();
           }
-          execute(request, action.apply(request.delay()), then);
+          execute(request, action.apply(request.arrival().delay()), then);
         });
   }
 
@@ -319,7 +325,7 @@ public final class AgentlessRequests {
   }
 
   private void execute(ApiRequest request, Action<Void> action, Runnable then) {
-    request.markAgentless();
+    request.responder().markAgentless();
     action.validate();
     request.follow(cluster.execute(action, request.effectiveToken()), _ -> then.run());
   }

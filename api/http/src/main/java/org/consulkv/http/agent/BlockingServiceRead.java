@@ -54,7 +54,7 @@ final class BlockingServiceRead implements PendingResponse {
     if (!ended) {
       request.exchange().setPending(this);
       timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-      token = TokenWatch.start(request.admitted(), this::answerNow);
+      token = TokenWatch.start(request.passes().admitted(), this::answerNow);
     }
   }
 
@@ -76,7 +76,7 @@ final class BlockingServiceRead implements PendingResponse {
       return;
     }
     Service service = found.get();
-    request.authorizeAgain(() -> send(service), request::fail);
+    request.passes().authorizeAgain(() -> send(service), request::fail);
   }
 
   private void send(Service service) {

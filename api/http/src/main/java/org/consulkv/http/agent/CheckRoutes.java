@@ -228,7 +228,7 @@ public final class CheckRoutes {
             changes.apply(
                 request,
                 () -> permissions.toChange(existing(id)),
-                () -> registrations.deregisterCheck(id, request.token())),
+                () -> registrations.deregisterCheck(id, request.head().token())),
         () -> agentless.deregister(request, "", id));
   }
 
@@ -269,7 +269,7 @@ public final class CheckRoutes {
   private void heartbeat(ApiRequest request, CheckStatus status, String output) {
     String id = request.restText();
     request.follow(
-        request.detectAbandonment(),
+        request.arrival().detectAbandonment(),
         _ ->
             registry.choose(
                 request,
@@ -311,12 +311,12 @@ public final class CheckRoutes {
     Check before = authorize(request, id);
     long registrant = RegistrantHeader.of(request).id();
     registrations.requireHolder(before.serviceId(), registrant); // before its token is kept
-    if (request.isAbandoned()) {
+    if (request.arrival().isAbandoned()) {
       Beat.of(status.text(), output)
           .asAbandoned()
           .requireNoRevival(before.status(), before.output());
     }
-    boolean hasNewToken = state.heartbeatAuthorized(before, request.token());
+    boolean hasNewToken = state.heartbeatAuthorized(before, request.head().token());
     if (!registrations.heartbeat(id, status, output, registrant)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
@@ -360,7 +360,9 @@ public final class CheckRoutes {
     @Override
     public CompletableFuture<?> reportLoss(String latestRequest, Duration age) {
       var admitted = new CompletableFuture<Boolean>();
-      request.authorizeAgain(() -> admitted.complete(true), admitted::completeExceptionally);
+      request
+          .passes()
+          .authorizeAgain(() -> admitted.complete(true), admitted::completeExceptionally);
       return admitted.thenRun(() -> {
         if (reached != null && state.check(checkId).isPresent()) {
           authorize(request, checkId);

@@ -43,7 +43,7 @@ final class EndlessResponse implements PendingResponse, Runnable {
 
   @Override
   public void run() {
-    request.authorizeAgain(everySecond, _ -> answerNow());
+    request.passes().authorizeAgain(everySecond, _ -> answerNow());
   }
 
   @Override

@@ -105,7 +105,9 @@ final class Listing<T> implements Iterable<T> {
 
   /// Responds with JSON that is written from these entries.
   void send(ApiRequest request, Response reply, Json.Content content) {
-    request.json(
-        reply, encodedBytes, () -> new OutputBudget.Shared(this, bytes(), stateMark), content);
+    request
+        .responder()
+        .json(
+            reply, encodedBytes, () -> new OutputBudget.Shared(this, bytes(), stateMark), content);
   }
 }

@@ -109,26 +109,30 @@ public final class LocalHealthRoutes {
     if (wantsText(request)) {
       text(request, httpStatus(health.status()), health.status().text());
     } else {
-      request.json(
-          reply(request, httpStatus(health.status()), health.status().text()),
-          json -> LocalHealthJson.write(json, health, serviceJson));
+      request
+          .responder()
+          .json(
+              reply(request, httpStatus(health.status()), health.status().text()),
+              json -> LocalHealthJson.write(json, health, serviceJson));
     }
   }
 
   private static void unknownId(ApiRequest request, String reason) {
-    request.json(
-        reply(request, 404, reason),
-        json -> {
-          if (wantsText(request)) {
-            json.writeString(reason);
-            return;
-          }
-          json.writeStartObject();
-          json.writeStringField("AggregatedStatus", LocalHealth.Status.CRITICAL.text());
-          json.writeNullField("Service");
-          json.writeNullField("Checks");
-          json.writeEndObject();
-        });
+    request
+        .responder()
+        .json(
+            reply(request, 404, reason),
+            json -> {
+              if (wantsText(request)) {
+                json.writeString(reason);
+                return;
+              }
+              json.writeStartObject();
+              json.writeStringField("AggregatedStatus", LocalHealth.Status.CRITICAL.text());
+              json.writeNullField("Service");
+              json.writeNullField("Checks");
+              json.writeEndObject();
+            });
   }
 
   private void byName(ApiRequest request) {

@@ -25,7 +25,7 @@ public record MetricsHistoryRoute(Metrics metrics) {
     MetricsHistory history = metrics.history();
     request.json(json -> {
       json.writeStartObject();
-      json.writeStringField("Node", request.nodeName());
+      json.writeStringField("Node", request.head().nodeName());
       json.writeArrayFieldStart("Times");
       for (Instant time : history.times()) {
         json.writeNumber(time.getEpochSecond());

@@ -139,10 +139,12 @@ public final class RegistryChoice {
     request.follow(
         isAnswered(QueryOptions.STALE),
         byServer -> {
-          request.warn(
-              byServer
-                  ? "Agentless instances may be stale, because no leader has answered"
-                  : "Agentless instances are missing, because no server has answered");
+          request
+              .responder()
+              .warn(
+                  byServer
+                      ? "Agentless instances may be stale, because no leader has answered"
+                      : "Agentless instances are missing, because no server has answered");
           (byServer ? stale : local).run();
         });
   }

@@ -65,8 +65,11 @@ public record ServiceJson(String datacenter) {
   /// Sends one service with its hash.
   void respond(ApiRequest request, Service service) {
     String hash = hash(service);
-    request.json(
-        request.reply(200).header(Headers.CONTENT_HASH, hash), json -> write(json, service, hash));
+    request
+        .responder()
+        .json(
+            request.reply(200).header(Headers.CONTENT_HASH, hash),
+            json -> write(json, service, hash));
   }
 
   /// Writes an object with all services by id.

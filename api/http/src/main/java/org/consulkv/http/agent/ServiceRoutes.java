@@ -237,7 +237,7 @@ public final class ServiceRoutes {
                 () -> toDeregister(id),
                 () -> {
                   registrations.requireHolder(id, registrant);
-                  registrations.deregisterService(id, request.token());
+                  registrations.deregisterService(id, request.head().token());
                 }),
         () -> agentless.deregister(request, id, ""));
   }
@@ -268,13 +268,14 @@ public final class ServiceRoutes {
             changes.apply(
                 request,
                 () -> permissions.toChangeService(id),
-                () -> registrations.maintainService(id, enable, reason, request.token())),
+                () -> registrations.maintainService(id, enable, reason, request.head().token())),
         () -> agentless.maintain(request, id, enable, reason));
   }
 
   private void maintainNode(ApiRequest request) {
     boolean enable = RegisterRoutes.enable(request);
     String reason = request.query().first(Parameter.REASON);
-    changes.apply(request, () -> registrations.maintainNode(enable, reason, request.token()));
+    changes.apply(
+        request, () -> registrations.maintainNode(enable, reason, request.head().token()));
   }
 }

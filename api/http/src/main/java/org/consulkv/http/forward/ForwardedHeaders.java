@@ -34,7 +34,7 @@ final class ForwardedHeaders {
     found.add(Traceparent.of(request.exchange().trace()));
     for (String name : NAMES) {
       String value =
-          name.equals(TOKEN) && request.token().isEmpty()
+          name.equals(TOKEN) && request.head().token().isEmpty()
               ? request.effectiveToken()
               : request.header(name);
       if (!value.isEmpty()) {

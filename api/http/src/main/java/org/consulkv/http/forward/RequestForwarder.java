@@ -109,7 +109,7 @@ public final class RequestForwarder implements Forwarder {
 
   @Override
   public @Nullable RuntimeException refuseOnArrival(ApiRequest request) {
-    Placement placement = request.placement();
+    Placement placement = request.passes().placement();
     boolean isWrite = request.isWrite();
     if (placement != (isWrite ? Placement.LEADER : Placement.HEALTHY_SERVER)) {
       return null;
@@ -139,7 +139,7 @@ public final class RequestForwarder implements Forwarder {
   @Override
   public void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
     if (startup == null) {
-      request.serve();
+      request.passes().serve();
     } else {
       startup.serveInTurn(request, refuse);
     }
@@ -156,9 +156,9 @@ public final class RequestForwarder implements Forwarder {
 
   private boolean isOrdinaryHere(ApiRequest request) {
     WriteAttempt attempt = request.exchange().attempt();
-    return (request.datacenter().isEmpty() || !router.isRemote(request.datacenter()))
+    return (request.head().datacenter().isEmpty() || !router.isRemote(request.head().datacenter()))
         && (attempt == null || !attempt.isInquiry())
-        && request.priority() == Priority.ORDINARY;
+        && request.passes().priority() == Priority.ORDINARY;
   }
 
   @Override
@@ -181,6 +181,9 @@ public final class RequestForwarder implements Forwarder {
     private volatile RetryLoop loop;
     private Destination destination = Destination.ANY_SERVER;
 
+    /// The changed parameters, the latest first, each after an ampersand.
+    private String overrides = "";
+
     /// Whether the response has been too long for a message.
     private boolean needsStream;
 
@@ -195,7 +198,7 @@ public final class RequestForwarder implements Forwarder {
     /// A streamed body cannot go elsewhere once this server has begun to read it.
     @Override
     public void redirected(Redirect redirect) {
-      if (request.streamsBody() && redirect.motive() == Redirect.Motive.FAILED) {
+      if (request.head().streamsBody() && redirect.motive() == Redirect.Motive.FAILED) {
         loop.failed(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
       } else {
         loop.redirected(redirect);
@@ -219,12 +222,12 @@ public final class RequestForwarder implements Forwarder {
       if (passesNothingOn) {
         return Role.LAST;
       }
-      return request.streamsBody() ? Role.FIRST : Role.RELAY;
+      return request.head().streamsBody() ? Role.FIRST : Role.RELAY;
     }
 
     @Override
     public Deadline deadline() {
-      return request.deadline();
+      return request.passes().deadline();
     }
 
     @Override
@@ -235,14 +238,14 @@ public final class RequestForwarder implements Forwarder {
     @Override
     public boolean isOrdinary() {
       // Other writes may wait for something else than the servers, such as an identity provider.
-      return request.priority() == Priority.ORDINARY
+      return request.passes().priority() == Priority.ORDINARY
           && !needsStream
           && (isRead() || request.route().has(Route.Trait.RETRYABLE));
     }
 
     @Override
     public long bodyBytes() {
-      return request.bodyBytes();
+      return request.exchange().bodyLength();
     }
 
     @Override
@@ -252,7 +255,7 @@ public final class RequestForwarder implements Forwarder {
 
     @Override
     public void runHere(@Nullable WriteAttempt attempt, boolean readsHere) {
-      request.serveAgain(attempt, readsHere);
+      request.passes().serveAgain(attempt, readsHere);
     }
 
     /// Agents that disagree about the leader or a datacenter's name could forward a request
@@ -264,22 +267,23 @@ public final class RequestForwarder implements Forwarder {
       }
       destination = to;
       isRedirected = true;
-      if (to instanceof Destination.Datacenter(String name) && !name.equals(request.datacenter())) {
-        request.overrideParameter("dc", name); // the primary one, or the one that the body names
+      if (to instanceof Destination.Datacenter(String name)
+          && !name.equals(request.head().datacenter())) {
+        overrideParameter("dc", name); // the primary one, or the one that the body names
       }
       if (request.route().has(Route.Trait.STREAMS_BODY)) {
-        return streams.callFor(request, to, forwarded(request.target(), Bytes.EMPTY, 0));
+        return streams.callFor(request, to, forwarded(target(), Bytes.EMPTY, 0));
       }
       Bytes body = Bytes.owning(request.exchange().body());
       long length = request.exchange().bodyLength();
       if (needsStream) { // a blocking query has already ended
-        String target = ForwardedRequest.withoutWaiting(request.target());
+        String target = ForwardedRequest.withoutWaiting(target());
         return streams.callFor(request, to, forwarded(target, body, length));
       }
-      if (blocks() && !request.waitIsOverridden()) {
+      if (blocks() && !overrides.contains("&wait=")) {
         requestedWait().ifPresent(this::applyOwnWait);
       }
-      ForwardedRequest forwarded = forwarded(request.target(), body, length);
+      ForwardedRequest forwarded = forwarded(target(), body, length);
       Duration wait = blocks() ? longestWait() : Duration.ZERO;
       if (isRead()) {
         request.exchange().setPending(this);
@@ -297,12 +301,12 @@ public final class RequestForwarder implements Forwarder {
     private ForwardedRequest forwarded(String target, Bytes body, long bodyLength) {
       boolean isToLeader = destination instanceof Destination.Leader;
       return new ForwardedRequest(
-          request.methodName(),
+          request.head().methodName(),
           target,
           ForwardedHeaders.of(request),
           body,
           bodyLength,
-          RequestOrigin.of(request, isToLeader, positions.of(request.datacenter())));
+          RequestOrigin.of(request, isToLeader, positions.of(request.head().datacenter())));
     }
 
     private Set<Trait> traits() {
@@ -313,8 +317,9 @@ public final class RequestForwarder implements Forwarder {
       if (blocks()) {
         traits.add(Trait.BLOCKS);
       }
-      if ((!request.datacenter().isEmpty() && router.isRemote(request.datacenter()))
-          || (request.route().path().equals("/v1/query/") && request.path().endsWith("/execute"))) {
+      if ((!request.head().datacenter().isEmpty() && router.isRemote(request.head().datacenter()))
+          || (request.route().path().equals("/v1/query/")
+              && request.head().path().text().endsWith("/execute"))) {
         traits.add(Trait.INDIRECT);
       }
       return traits;
@@ -322,7 +327,7 @@ public final class RequestForwarder implements Forwarder {
 
     private CompletableFuture<Answer> send(Hop hop, ForwardedRequest forwarded) {
       String method = (hop.attempt() == null ? ApiCalls.API : ApiCalls.API_ATTEMPT).name();
-      Bytes encoded = ApiCalls.API.encodeRequest(forwarded.on(hop, request.age()));
+      Bytes encoded = ApiCalls.API.encodeRequest(forwarded.on(hop, request.passes().age()));
       Function<Bytes, Answer> decoder = reply -> decode(reply, hop.attempt());
       int slots = encoded.length() / BYTES_PER_SLOT;
       if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
@@ -373,7 +378,7 @@ public final class RequestForwarder implements Forwarder {
     private void applyOwnWait(Duration requested) {
       Duration wait = waits.effective(requested);
       if (!wait.equals(requested.isPositive() ? requested : QueryConfig.STANDARD_TIME)) {
-        request.overrideParameter("wait", wait.toNanos() + "ns");
+        overrideParameter("wait", wait.toNanos() + "ns");
       }
     }
 
@@ -440,7 +445,7 @@ public final class RequestForwarder implements Forwarder {
       if (failure instanceof TimelineChanged) {
         sendAgain(() -> {
           isRepeatedWithoutWait = true;
-          request.overrideParameter("wait", "1ms");
+          overrideParameter("wait", "1ms");
         });
       } else {
         if (failure instanceof OverloadException && isRedirected) { // else the gateway counts it
@@ -448,6 +453,20 @@ public final class RequestForwarder implements Forwarder {
         }
         request.sendError(failure);
       }
+    }
+
+    @Override
+    public void overrideParameter(String name, String value) {
+      overrides = "&" + name + "=" + value + overrides;
+    }
+
+    /// Path and query for the other agent, which uses the first value of a parameter.
+    private String target() {
+      if (overrides.isEmpty()) {
+        return request.head().target();
+      }
+      String[] parts = request.head().target().split("\\?", 2);
+      return parts[0] + "?" + overrides.substring(1) + (parts.length < 2 ? "" : "&" + parts[1]);
     }
 
     @Override
@@ -474,7 +493,7 @@ public final class RequestForwarder implements Forwarder {
     }
 
     private boolean isRead() {
-      return request.methodName().equals("GET");
+      return request.head().methodName().equals("GET");
     }
 
     private boolean blocks() {

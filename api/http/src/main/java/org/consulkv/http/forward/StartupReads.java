@@ -77,7 +77,7 @@ final class StartupReads {
   void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
     StartupQueue queue = queueOf(request);
     if (queue == null || queue.isOpen() || queue.tryPass(() -> hasEnded(request))) {
-      request.serve();
+      request.passes().serve();
       return;
     }
     boolean blocks = !request.query().first("index").isEmpty();
@@ -85,7 +85,7 @@ final class StartupReads {
     CompletableFuture<Outcome> outcome =
         queue.await(
             RequestBudget.knownCallerId(request),
-            request.target().length(),
+            request.head().target().length(),
             blocks ? blockingLimit(request) : holdTimeout,
             exchange.loop());
     exchange.setPending(new Waiting(outcome, blocks));
@@ -104,7 +104,7 @@ final class StartupReads {
     } else if (outcome == Outcome.TIMED_OUT && isUnanswerable(request)) {
       refuse.accept(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
     } else {
-      request.follow(CompletableFuture.completedFuture(outcome), _ -> request.serve());
+      request.follow(CompletableFuture.completedFuture(outcome), _ -> request.passes().serve());
     }
   }
 
@@ -118,11 +118,12 @@ final class StartupReads {
     if (request.isWrite()
         || !isStarting()
         || request.exchange().isForwarded()
-        || request.placement() != Placement.HEALTHY_SERVER
-        || (!request.datacenter().isEmpty() && agent.router().isRemote(request.datacenter()))) {
+        || request.passes().placement() != Placement.HEALTHY_SERVER
+        || (!request.head().datacenter().isEmpty()
+            && agent.router().isRemote(request.head().datacenter()))) {
       return null;
     }
-    if (request.isLinearizableRead()) {
+    if (request.passes().isLinearizableRead()) {
       return linearizable;
     }
     return replica.hasValidState() ? null : stale;
@@ -136,7 +137,7 @@ final class StartupReads {
   }
 
   private boolean hasEnded(ApiRequest request) {
-    return request.isAnswered()
+    return request.responder().isAnswered()
         || agent.clock().nanos() - request.startNanos() > holdTimeout.toNanos();
   }
 

@@ -76,7 +76,7 @@ final class StreamingForwarder {
         LengthPrefixed.of(ApiCalls.API_STREAM.encodeRequest(forwarded.withBody(Bytes.EMPTY)));
     byte[] known = head.concat(forwarded.body()).shared();
     StreamedRequest upload =
-        request.streamsBody()
+        request.head().streamsBody()
             ? streamed(
                 new SequenceInputStream(
                     new ByteArrayInputStream(known), request.exchange().bodyStream()))
@@ -100,7 +100,7 @@ final class StreamingForwarder {
   private record Waiting(FairQueue slots, CallerId caller) {}
 
   private CompletableFuture<FairQueue> slotsFor(ApiRequest request) {
-    if (!request.streamsBody()) {
+    if (!request.head().streamsBody()) {
       return CompletableFuture.completedFuture(responses);
     }
     FairQueue uploads =
@@ -170,7 +170,7 @@ final class StreamingForwarder {
       if (request.isWrite() && place instanceof Destination.Leader) {
         positions.reached(header.applied()).join();
       }
-      if (!request.streamsBody() && head.status() == 200) {
+      if (!request.head().streamsBody() && head.status() == 200) {
         Response reply =
             head.reply()
                 .sentTo(RequestBudget.knownCallerId(request))

@@ -103,7 +103,7 @@ public final class QueryParameters {
   /// @throws org.consulkv.server.engine.error.ApiException if one selects an excluded feature
   public void check(ApiRequest request) {
     Route route = request.route();
-    Route.Method method = Objects.requireNonNull(route.method(request.methodName()));
+    Route.Method method = Objects.requireNonNull(route.method(request.head().methodName()));
     request
         .query()
         .forEach((sent, value) -> {
@@ -117,7 +117,7 @@ public final class QueryParameters {
 
   /// Warns about the body of a GET, which usually holds parameters that were meant for the query.
   public void reportBody(ApiRequest request) {
-    String endpoint = request.methodName() + " " + request.route().path();
+    String endpoint = request.head().methodName() + " " + request.route().path();
     if (request.origin().isEmpty() && logged.add(endpoint)) {
       LOG.atWarn()
           .addKeyValue("endpoint", endpoint)
@@ -170,12 +170,12 @@ public final class QueryParameters {
     if (request.origin().isPresent() || !PLAIN_NAME.matcher(name).matches()) {
       return;
     }
-    List<String> ignored = request.ignoredParameters();
+    List<String> ignored = request.responder().ignoredParameters();
     if (ignored.size() < MAX_REPORTED && !ignored.contains(name)) {
-      request.ignoreParameter(name);
+      request.responder().ignoreParameter(name);
     }
     if (LOGGED_NAMES.contains(name)) {
-      String endpoint = request.methodName() + " " + request.route().path();
+      String endpoint = request.head().methodName() + " " + request.route().path();
       if (logged.add(endpoint + "?" + name)) {
         LOG.atWarn()
             .addKeyValue("parameter", name)

@@ -42,8 +42,8 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
     route = request.route();
     exchange = request.exchange();
     this.options = options;
-    settings = request.settings();
-    hasToken = request.hasToken();
+    settings = request.head().settings();
+    hasToken = request.passes().hasToken();
   }
 
   @Override
@@ -61,7 +61,7 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
 
   @Override
   public void redirected(Redirect redirect) {
-    Objects.requireNonNull(request).redirected(redirect);
+    Objects.requireNonNull(request).passes().redirected(redirect);
   }
 
   @Override

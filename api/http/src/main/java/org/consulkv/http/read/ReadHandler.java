@@ -88,7 +88,7 @@ public final class ReadHandler {
   }
 
   private static @Nullable Duration maxStaleByDefault(ApiRequest request) {
-    Duration maxStale = request.settings().discoveryMaxStale();
+    Duration maxStale = request.head().settings().discoveryMaxStale();
     return maxStale.isZero()
             || !request.route().has(Route.Trait.REPORTS_CONSISTENCY)
             || (!request.query().isEmpty() && request.query().has("leader"))
@@ -98,7 +98,7 @@ public final class ReadHandler {
 
   /// Estimated memory of a query: its text and the compiled filter.
   public static long queryBytes(ApiRequest request) {
-    return (long) request.target().length() * COMPILED_BYTES;
+    return (long) request.head().target().length() * COMPILED_BYTES;
   }
 
   /// Answers a read with the options of the request.
@@ -122,9 +122,9 @@ public final class ReadHandler {
       QueryOptions query,
       Read<T> read,
       ResponseFormat<T> format) {
-    var encoder = new Formatter<>(format, request.pretty(), !selectsByContent(request));
+    var encoder = new Formatter<>(format, request.head().pretty(), !selectsByContent(request));
     queries.add(1);
-    if (ViewedRequests.includes(request)
+    if (ViewedRequests.includes(request.head())
         && read instanceof ViewRead<?, T> viewed
         && viewed.subject().filter(subject -> ViewedRead.applies(options, subject)).isPresent()) {
       new ViewedRead<T>(this, request, options, withinServerLimit(options, query))
@@ -135,7 +135,7 @@ public final class ReadHandler {
         query.blocks()
             ? new BlockedRead<>(this, request, options)
             : new ImmediateRead<>(request, options);
-    request.api().gateway().run(request.admitted(), read, query, encoder, reader);
+    request.api().gateway().run(request.passes().admitted(), read, query, encoder, reader);
   }
 
   /// A query that the cache answers waits no longer than it would on a server.
@@ -162,7 +162,7 @@ public final class ReadHandler {
   /// @param then gets the result, and the options as the headers must report them
   public <T> void read(
       ApiRequest request, ReadOptions options, Read<T> read, BiConsumer<T, ReadOptions> then) {
-    Admitted admitted = request.admitted();
+    Admitted admitted = request.passes().admitted();
     request.whenAnswered(
         request.api().gateway().run(admitted, read, options.query(queryBytes(request))),
         found -> then.accept(found.value().value(), answered(options, found.freshness())));
@@ -171,7 +171,7 @@ public final class ReadHandler {
   /// As [#read], for an action that is a query.
   public <R> void run(
       ApiRequest request, ReadOptions options, Action<R> action, BiConsumer<R, ReadOptions> then) {
-    if (ViewedRequests.includes(request)
+    if (ViewedRequests.includes(request.head())
         && action instanceof ResultSubject.Whole<?> subject
         && ViewedRead.applies(options, subject)) {
       @SuppressWarnings("unchecked") // both types are that of the action's result
@@ -179,7 +179,7 @@ public final class ReadHandler {
       ViewedRead.run(views.views(), request, options, cacheable, then);
       return;
     }
-    Admitted admitted = request.admitted();
+    Admitted admitted = request.passes().admitted();
     request.whenAnswered(
         request.api().gateway().run(admitted, action, options.query(0)),
         result -> then.accept(result.value(), answered(options, result.freshness())));
@@ -194,7 +194,9 @@ public final class ReadHandler {
   /// Whether the permissions of a blocking query have changed on its way to this server's wait.
   boolean hasMissedPermissions(ApiRequest request, long index) {
     return permissions.isPresent()
-        && permissions.get().haveChanged(request.admitted().caller(), index, request.age());
+        && permissions
+            .get()
+            .haveChanged(request.passes().admitted().caller(), index, request.passes().age());
   }
 
   /// These parameters are applied before the permissions.
@@ -234,7 +236,7 @@ public final class ReadHandler {
           if (found.isEmpty()) {
             answer(request, options, options.query(0), token, format);
           } else {
-            request.authenticate(() -> answer(request, options, token, format));
+            request.passes().authenticate(() -> answer(request, options, token, format));
           }
         });
   }
@@ -283,7 +285,7 @@ public final class ReadHandler {
                 request.route(),
                 answered(options, freshness),
                 result,
-                found.isFiltered() && request.hasToken());
+                found.isFiltered() && request.passes().hasToken());
         request.send(found.addTo(reply, request.exchange().allocator()));
       } catch (RuntimeException failure) {
         fail(failure);
@@ -292,7 +294,7 @@ public final class ReadHandler {
 
     @Override
     public void redirected(Redirect redirect) {
-      request.redirected(redirect);
+      request.passes().redirected(redirect);
     }
 
     @Override

@@ -96,7 +96,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
         views
             .get(
                 action,
-                ViewedRequests.datacenter(request),
+                ViewedRequests.datacenter(request.head()),
                 request.effectiveToken(),
                 demand(request, options, false))
             .<Runnable>handle((answer, failure) -> {
@@ -115,7 +115,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
     Demand demand = demand(request, options, true);
     views.read(
         read,
-        ViewedRequests.datacenter(request),
+        ViewedRequests.datacenter(request.head()),
         request.effectiveToken(),
         demand,
         query,
@@ -140,7 +140,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
 
   @Override
   public CallerId caller() {
-    return request.callerId();
+    return request.passes().callerId();
   }
 
   @Override
@@ -152,7 +152,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
             request.route(),
             options.answered(answer),
             answer.value(),
-            request.hasToken());
+            request.passes().hasToken());
     ByteBufAllocator allocator = request.exchange().allocator();
     request.send(
         options.blocks() ? found.addSharedTo(reply, allocator) : found.addTo(reply, allocator));
@@ -174,7 +174,10 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
     if (options.blocks() && waited.compareTo(Duration.ofNanos(query.waitNanos() / 16)) > 0) {
       long leftMillis = Duration.ofNanos(query.waitNanos()).minus(waited).toMillis();
       // The server adds up to a sixteenth again.
-      request.overrideParameter("wait", Math.max(1, leftMillis * 16 / 17) + "ms");
+      request
+          .passes()
+          .retries()
+          .overrideParameter("wait", Math.max(1, leftMillis * 16 / 17) + "ms");
     }
     ViewedRequests.forward(request);
   }

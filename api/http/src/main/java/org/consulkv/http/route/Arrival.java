@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// waited, and whether the client is still there.
 ///
 /// Threading: as its [ApiRequest].
-final class Arrival {
+public final class Arrival {
   /// Hardly any client gives up sooner. Shorter delays are too close to those between agents to
   /// order requests by.
   private static final Duration MIN_DELAY = Duration.ofMillis(500);
 
   private final ApiRequest request;
-  boolean isAbandoned;
-  Duration delay = Duration.ZERO;
+  private boolean isAbandoned;
+  private Duration delay = Duration.ZERO;
 
   /// Null unless it is a write of this agent's own client, whose order is kept.
   private WriteOrder.@Nullable Turn turn;
@@ -32,8 +32,12 @@ final class Arrival {
 
   /// Runs a step on the event loop, when the writes that must precede this one are answered.
   void inTurn(Runnable step) {
-    WriteSubjects subjects = request.route().subjects();
-    if (subjects != null && request.isWrite() && request.origin().isEmpty()) {
+    Route route = request.route();
+    if (route.has(Route.Trait.ORDERED) || route.has(Route.Trait.PRESENCE)) {
+      measureDelay(); // a reset closes the socket as soon as this request has been read
+    }
+    WriteSubjects subjects = route.subjects();
+    if (subjects != null && request.origin().isEmpty()) {
       boolean mayGiveUp = subjects.mayGiveUp().test(request);
       WriteOrder order = request.api().writeOrder;
       turn =
@@ -42,7 +46,7 @@ final class Arrival {
               mayGiveUp,
               subjects.of(request),
               () -> RequestBudget.knownCallerId(request),
-              request.bodyBytes());
+              request.exchange().bodyLength());
     }
     if (turn == null || turn.start().state() == Future.State.SUCCESS) {
       step.run();
@@ -51,7 +55,7 @@ final class Arrival {
     request.follow(
         turn.start(),
         _ -> {
-          turnWaitNanos = nanosHere();
+          turnWaitNanos = request.nanosHere();
           step.run();
         });
   }
@@ -62,8 +66,27 @@ final class Arrival {
     }
   }
 
-  /// As [ApiRequest#detectAbandonment].
-  CompletableFuture<Boolean> detectAbandonment() {
+  /// The last result of [#detectAbandonment]; false without one.
+  public boolean isAbandoned() {
+    return isAbandoned;
+  }
+
+  /// How long the request had waited in this agent at the last [#detectAbandonment]; zero unless
+  /// its client may have given up.
+  public Duration delay() {
+    return delay;
+  }
+
+  /// Whether the request is abandoned or has a delay, so that its client may have sent a newer one.
+  public boolean isLate() {
+    return isAbandoned || delay.isPositive();
+  }
+
+  /// Finds out the [#delay], and whether this agent's client has left by now. Completes on the
+  /// event loop. A request that has waited in a frozen agent is read before the end of its
+  /// connection. So the event loop first polls its sockets again, as it does before a task that
+  /// another task has scheduled.
+  public CompletableFuture<Boolean> detectAbandonment() {
     var result = new CompletableFuture<Boolean>();
     EventLoop loop = request.exchange().loop();
     Runnable test =
@@ -78,7 +101,7 @@ final class Arrival {
     return result;
   }
 
-  void measureDelay() {
+  private void measureDelay() {
     Duration waited = request.exchange().sinceArrival().minusNanos(turnWaitNanos);
     if (waited.compareTo(MIN_DELAY) >= 0) {
       delay = waited;
@@ -86,10 +109,6 @@ final class Arrival {
   }
 
   Duration age() {
-    return request.exchange().age().plus(delay).plusNanos(nanosHere() - turnWaitNanos);
-  }
-
-  private long nanosHere() {
-    return request.api().clock().nanos() - request.startNanos();
+    return request.exchange().age().plus(delay).plusNanos(request.nanosHere() - turnWaitNanos);
   }
 }

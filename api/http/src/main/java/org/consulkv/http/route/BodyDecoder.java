@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.consulkv.http.route.ApiRequest.BodyReader;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
@@ -38,8 +37,13 @@ public final class BodyDecoder {
             new QueueLimits(waiting, MAX_WAIT, timers, Overload.of("large requests")));
   }
 
+  /// Reads a value from the body of a request. May run on another thread, while the request waits.
+  public interface BodyReader<T> {
+    T read(byte[] body) throws JsonDecodeException;
+  }
+
   <T> void decode(ApiRequest request, String errorPrefix, BodyReader<T> reader, Consumer<T> then) {
-    byte[] body = request.rawBody();
+    byte[] body = RequestBudget.rawBody(request);
     int values = JsonReader.countValues(body);
     RequestBudget.reserve(request, body.length, values);
     if (values <= RequestBudget.SMALL_VALUES && !hasManyDigits(body)) {
@@ -48,11 +52,11 @@ public final class BodyDecoder {
     }
     CompletableFuture<T> decoded =
         fairQueue.run(
-            request.callerId(),
+            request.passes().callerId(),
             1,
             body.length,
             () -> CompletableFuture.supplyAsync(() -> read(body, errorPrefix, reader), workers));
-    request.continueAfter(decoded, () -> then.accept(decoded.resultNow()));
+    request.passes().continueAfter(decoded, () -> then.accept(decoded.resultNow()));
   }
 
   private static boolean hasManyDigits(byte[] body) {

@@ -17,7 +17,7 @@ public interface Forwarder {
   /// null. In a storm that is most requests, so they skip all later steps.
   @Nullable RuntimeException refuseOnArrival(ApiRequest request);
 
-  /// Calls [ApiRequest#serve]: at once, unless many reads are waiting for the first leader of a
+  /// Calls [GatewayPasses#serve]: at once, unless many reads are waiting for the first leader of a
   /// server that is starting.
   ///
   /// @param refuse receives the error instead, if the request cannot wait any longer
@@ -36,5 +36,8 @@ public interface Forwarder {
     void redirected(Redirect redirect);
 
     void failed(Throwable failure);
+
+    /// Changes a parameter for the agent that the request is forwarded to.
+    void overrideParameter(String name, String value);
   }
 }

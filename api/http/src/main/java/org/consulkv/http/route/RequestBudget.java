@@ -33,7 +33,7 @@ public final class RequestBudget {
   private RequestBudget() {}
 
   public static boolean isLarge(ApiRequest request) {
-    return request.target().length() + request.exchange().bodyLength()
+    return request.head().target().length() + request.exchange().bodyLength()
         > HttpLimits.SMALL_REQUEST_BYTES;
   }
 
@@ -42,12 +42,12 @@ public final class RequestBudget {
   /// [#authorize].
   ///
   /// @return fails with an [ApiException] if the caller is known to have no permission
-  public static CompletableFuture<Void> admitLarge(ApiRequest request, Guard guard) {
-    Authenticator access = request.api().access();
-    String secret = request.effectiveToken();
+  public static CompletableFuture<Void> admitLarge(RequestHead head) {
+    Authenticator access = head.api().access();
+    String secret = head.effectiveToken();
     if (!access.isEnabled()
-        || guard.kind() == Guard.Kind.OPEN
-        || (!secret.isEmpty() && leavesDatacenter(request))
+        || head.method().guard().kind() == Guard.Kind.OPEN
+        || (!secret.isEmpty() && leavesDatacenter(head))
         || isKnownToHavePermission(access, secret)) {
       return GRANTED;
     }
@@ -63,12 +63,12 @@ public final class RequestBudget {
 
   /// Completes with whether the caller has any permission, and never fails. Asks a server about a
   /// token that is not known here: a request that is forwarded would not do that.
-  public static CompletableFuture<Boolean> hasAnyPermission(ApiRequest request) {
-    Authenticator access = request.api().access();
-    if (!access.isEnabled() || (request.query().isEmpty() && request.parseQuery() != null)) {
+  public static CompletableFuture<Boolean> hasAnyPermission(RequestHead head) {
+    Authenticator access = head.api().access();
+    if (!access.isEnabled() || head.malformed() != null) {
       return CompletableFuture.completedFuture(!access.isEnabled());
     }
-    String secret = request.effectiveToken();
+    String secret = head.effectiveToken();
     try {
       return CompletableFuture.completedFuture(access.authenticate(secret).hasAnyPermission());
     } catch (ApiException _) {
@@ -87,43 +87,43 @@ public final class RequestBudget {
       return CompletableFuture.completedFuture(true);
     }
     String secret = request.effectiveToken();
-    Permission needed = request.guard().permission().apply(request);
-    return hasAnyPermission(request)
+    Permission needed = request.head().method().guard().permission().apply(request);
+    return hasAnyPermission(request.head())
         .thenApply(any -> any && access.authenticate(secret).has(needed))
         .exceptionally(_ -> false); // the agent that executes the request reports the error
   }
 
-  private static boolean leavesDatacenter(ApiRequest request) {
-    Api api = request.api();
-    return request.placement() != Placement.AGENT
-        && api.gateway().leavesDatacenter(request.datacenter(), api.forwarder()::knows);
+  private static boolean leavesDatacenter(RequestHead head) {
+    Api api = head.api();
+    return head.placement() != Placement.AGENT
+        && api.gateway().leavesDatacenter(head.datacenter(), api.forwarder()::knows);
   }
 
   /// Completes with the caller's identity before its request is forwarded, and never fails. A token
   /// that this agent cannot resolve counts for its address.
   public static CompletableFuture<CallerId> callerId(ApiRequest request) {
     CallerId address = RequestOrigin.addressOf(request);
-    return hasAnyPermission(request).thenApply(_ -> knownCallerId(request, address));
+    return hasAnyPermission(request.head()).thenApply(_ -> knownCallerId(request.head(), address));
   }
 
   /// As [#callerId], without asking a server.
   public static CallerId knownCallerId(ApiRequest request) {
-    return knownCallerId(request, RequestOrigin.addressOf(request));
+    return knownCallerId(request.head(), RequestOrigin.addressOf(request));
   }
 
   /// As [#knownCallerId(ApiRequest)], also before the request has begun.
-  public static CallerId knownCallerId(ApiRequest request, CallerId address) {
-    CallerId caller = tokenOrAddress(request, address);
-    return request.route().isEssential() ? caller.reserve() : caller;
+  public static CallerId knownCallerId(RequestHead head, CallerId address) {
+    CallerId caller = tokenOrAddress(head, address);
+    return head.route().isEssential() ? caller.reserve() : caller;
   }
 
-  private static CallerId tokenOrAddress(ApiRequest request, CallerId address) {
-    Authenticator access = request.api().access();
-    if (!access.isEnabled() || (request.query().isEmpty() && request.parseQuery() != null)) {
+  private static CallerId tokenOrAddress(RequestHead head, CallerId address) {
+    Authenticator access = head.api().access();
+    if (!access.isEnabled() || head.malformed() != null) {
       return address;
     }
     try {
-      return access.authenticate(request.effectiveToken()).from(address).id();
+      return access.authenticate(head.effectiveToken()).from(address).id();
     } catch (ApiException _) {
       return address; // the authentication of the request reports the error
     }
@@ -155,17 +155,24 @@ public final class RequestBudget {
     }
   }
 
-  /// As [ApiRequest#rawBody(String)]. The name is empty if no setting changes the limit.
-  static byte[] rawBody(ApiRequest request, String limitName) {
+  /// The request's body, to be stored as it is.
+  ///
+  /// @throws ApiException if the body is longer than the route's limit, or was discarded
+  public static byte[] rawBody(ApiRequest request) {
+    return rawBody(request, "");
+  }
+
+  /// @param limitName the setting that changes the route's limit; empty if there is none
+  public static byte[] rawBody(ApiRequest request, String limitName) {
     long length = request.exchange().bodyLength();
     byte[] body = request.exchange().body();
-    if (length > request.bodyLimit() || body.length != length) {
+    if (length > request.head().bodyLimit() || body.length != length) {
       throw new ApiException(
           ErrorKind.TOO_LARGE,
           "Request body("
               + length
               + " bytes) too large, max size: "
-              + request.bodyLimit()
+              + request.head().bodyLimit()
               + " bytes."
               + (limitName.isEmpty()
                   ? ""
@@ -192,7 +199,7 @@ public final class RequestBudget {
   /// @throws ApiException if the caller may not send so many values, or the budget has no room
   static void reserve(ApiRequest request, int bodyBytes, int values) {
     if (values > SMALL_VALUES && request.api().access().isEnabled()) {
-      if (!request.isAuthenticated()) {
+      if (!request.passes().isAuthenticated()) {
         throw new ApiException(
             ErrorKind.TOO_LARGE, "Request body has more than " + SMALL_VALUES + " JSON values");
       }
@@ -201,7 +208,9 @@ public final class RequestBudget {
     long built = Math.min(values, JsonReader.MAX_VALUES);
     long bytes = 2L * bodyBytes + built * BYTES_PER_VALUE;
     CallerId caller =
-        request.isAuthenticated() ? request.caller().id() : CallerId.ofAddress(request.clientIp());
+        request.passes().isAuthenticated()
+            ? request.caller().id()
+            : CallerId.ofAddress(request.clientIp());
     if (!request.exchange().reserve(caller, bytes)) {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");

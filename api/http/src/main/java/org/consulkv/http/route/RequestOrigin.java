@@ -41,12 +41,12 @@ public record RequestOrigin(
     Optional<RequestOrigin> earlier = request.origin();
     long index = earlier.map(from -> from.seenIndex(own.datacenter())).orElse(0L);
     return new RequestOrigin(
-        request.nodeName(),
+        request.head().nodeName(),
         request.clientIp(),
-        earlier.map(RequestOrigin::settings).orElseGet(request::settings),
+        earlier.map(RequestOrigin::settings).orElseGet(request.head()::settings),
         onlyLeader,
         earlier.map(RequestOrigin::hops).orElse(0) + 1,
-        request.agentDatacenter(),
+        request.head().agentDatacenter(),
         Optional.of(
             ReplyHeader.of(own.datacenter(), own.cluster(), Math.max(index, own.index()), false)));
   }

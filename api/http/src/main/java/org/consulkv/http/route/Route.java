@@ -53,14 +53,14 @@ public final class Route {
     /// Its write changes no replicated state and may run twice, so it is forwarded like a query.
     REPEATABLE,
 
-    /// A write must not undo a newer one, so its [delay][ApiRequest#delay] is measured.
+    /// A write must not undo a newer one, so its [delay][Arrival#delay] is measured.
     ORDERED,
 
     /// It may concern agentless instances, so its endpoint checks the [IntendedAgent]'s address.
     MAY_BE_AGENTLESS,
 
     /// With `?presence`, the request stays open on the agent of its client. That agent also runs a
-    /// [late][ApiRequest#isLate] request itself.
+    /// [late][Arrival#isLate] request itself.
     PRESENCE,
     /// Requests take long by design, so they are never logged as slow.
     LONG_RUNNING,
@@ -363,11 +363,11 @@ public final class Route {
 
   /// Whether this agent makes the first attempt of a write that survives a failover.
   boolean beginsRetryableWrite(ApiRequest request) {
-    String datacenter = request.datacenter();
+    String datacenter = request.head().datacenter();
     return has(Trait.RETRYABLE)
         && request.isWrite()
         && request.origin().isEmpty()
-        && request.placement() != Placement.AGENT
+        && request.passes().placement() != Placement.AGENT
         && (datacenter.isEmpty() || datacenter.equals(request.api().config().datacenter()));
   }
 

@@ -13,58 +13,58 @@ public final class ViewedRequests {
   private ViewedRequests() {}
 
   /// Default reads that do not block are forwarded, because confirming a view takes as long.
-  public static boolean includes(ApiRequest request) {
-    Route route = request.route();
-    if (request.api().isServer()
-        ? !asksOtherDatacenter(request)
-        : !request.methodName().equals("GET")) {
+  public static boolean includes(RequestHead head) {
+    Route route = head.route();
+    if (head.api().isServer() ? !asksOtherDatacenter(head) : !head.methodName().equals("GET")) {
       return false;
     }
     boolean hasRows = route.has(Route.Trait.VIEWED);
-    QueryString query = request.query();
+    QueryString query = head.query();
     return (hasRows || route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED))
         && !query.has("consistent")
-        && (mayBeStale(request) || (hasRows && query.has("index") && !leavesDatacenter(request)));
+        && (mayBeStale(head) || (hasRows && query.has("index") && !leavesDatacenter(head)));
   }
 
   /// Whether a parameter or the agent's configuration may permit a stale answer.
-  static boolean mayBeStale(ApiRequest request) {
-    QueryString query = request.query();
+  static boolean mayBeStale(RequestHead head) {
+    QueryString query = head.query();
     return !query.has("consistent")
         && (query.has("cached")
             || query.has("stale")
             || query.has("max_stale")
-            || !request.settings().discoveryMaxStale().isZero());
+            || !head.settings().discoveryMaxStale().isZero());
   }
 
   /// A token that this server does not know may be a local one of the other datacenter, so that one
   /// decides each time.
-  private static boolean asksOtherDatacenter(ApiRequest request) {
-    return leavesDatacenter(request)
-        && request.query().has("cached")
-        && request.methodName().equals("GET")
-        && request.origin().isEmpty()
-        && request.api().forwarder().knows(request.datacenter())
-        && request.api().access().isValid(request.effectiveToken());
+  private static boolean asksOtherDatacenter(RequestHead head) {
+    return leavesDatacenter(head)
+        && head.query().has("cached")
+        && head.methodName().equals("GET")
+        && head.origin() == null
+        && head.api().forwarder().knows(head.datacenter())
+        && head.api().access().isValid(head.effectiveToken());
   }
 
-  private static boolean leavesDatacenter(ApiRequest request) {
-    String named = request.datacenter();
-    return !named.isEmpty() && !named.equals(request.api().config().datacenter());
+  private static boolean leavesDatacenter(RequestHead head) {
+    String named = head.datacenter();
+    return !named.isEmpty() && !named.equals(head.api().config().datacenter());
   }
 
   /// The datacenter whose data the request reads.
-  public static String datacenter(ApiRequest request) {
-    return leavesDatacenter(request) ? request.datacenter() : request.api().config().datacenter();
+  public static String datacenter(RequestHead head) {
+    return leavesDatacenter(head) ? head.datacenter() : head.api().config().datacenter();
   }
 
   /// Lets a server answer a request that the cache cannot.
   public static void forward(ApiRequest request) {
     request.exchange().trace().enter(Phase.FORWARDING);
-    request.redirected(
-        request.api().isServer()
-            ? Redirect.to(new Destination.Datacenter(request.datacenter()))
-            : Redirect.TO_SERVER);
+    request
+        .passes()
+        .redirected(
+            request.api().isServer()
+                ? Redirect.to(new Destination.Datacenter(request.head().datacenter()))
+                : Redirect.TO_SERVER);
   }
 
   /// Calls the endpoint. A server reports what is wrong with a request that this agent parses,
@@ -73,7 +73,7 @@ public final class ViewedRequests {
     try {
       endpoint.answer(request);
     } catch (ApiException invalid) {
-      if (!includes(request)) {
+      if (!includes(request.head())) {
         throw invalid;
       }
       forward(request);

@@ -29,11 +29,11 @@ public record WriteSubjects(Predicate<ApiRequest> mayGiveUp, Function<ApiRequest
 
   /// For a route whose body names subjects in the catalog.
   public static WriteSubjects ofBody(
-      Predicate<ApiRequest> mayGiveUp, ApiRequest.BodyReader<List<WriteSubject>> subjects) {
+      Predicate<ApiRequest> mayGiveUp, BodyDecoder.BodyReader<List<WriteSubject>> subjects) {
     return new WriteSubjects(
         mayGiveUp,
         request -> {
-          if (request.bodyBytes() > MAX_EXAMINED_BYTES) {
+          if (request.exchange().bodyLength() > MAX_EXAMINED_BYTES) {
             return () -> List.of(WriteSubject.ANY_NODE);
           }
           byte[] body = request.exchange().body();

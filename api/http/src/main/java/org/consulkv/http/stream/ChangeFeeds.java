@@ -38,7 +38,7 @@ public final class ChangeFeeds {
     QueryOptions query = options.query(ReadHandler.queryBytes(request)).staleFrom(after.index());
     boolean waits = options.blocks() && !request.query().has(RowPolls.AT_ONCE);
     Duration wait = Duration.ofNanos(waits ? reading.waitNanos(options.maxWait()) : 0);
-    new ChangePoll(this, request, after, !waits).start(request.admitted(), query, wait);
+    new ChangePoll(this, request, after, !waits).start(request.passes().admitted(), query, wait);
   }
 
   /// Adds a poll that has these changes to the feed of its audience.

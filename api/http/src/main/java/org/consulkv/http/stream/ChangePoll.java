@@ -188,9 +188,12 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
 
   private void answerAgain() {
     stopWaiting();
-    request.authorizeAgain(
-        () -> start(request.admitted().stayingHere(), QueryOptions.STALE, Duration.ZERO),
-        request::sendError);
+    request
+        .passes()
+        .authorizeAgain(
+            () ->
+                start(request.passes().admitted().stayingHere(), QueryOptions.STALE, Duration.ZERO),
+            request::sendError);
   }
 
   @Override
@@ -220,7 +223,7 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
 
   @Override
   public void redirected(Redirect redirect) {
-    request.redirected(redirect);
+    request.passes().redirected(redirect);
   }
 
   @Override

@@ -89,7 +89,7 @@ public abstract sealed class EventStream implements PendingResponse
 
   /// Whether the request asks for a stream, and its route supports that.
   public static boolean isRequestedBy(ApiRequest request) {
-    return request.methodName().equals("GET")
+    return request.head().methodName().equals("GET")
         && request.route().has(Route.Trait.BLOCKING)
         && request.origin().isEmpty()
         && format(request).isPresent();
@@ -140,7 +140,7 @@ public abstract sealed class EventStream implements PendingResponse
       poll = new PollExchange(this, request.exchange());
       polledPosition = position;
       earliestRepeatNanos = request.api().clock().nanos() + (blocks ? RETRY_PAUSE.toNanos() : 0);
-      String path = request.target().split("\\?", 2)[0];
+      String path = request.head().target().split("\\?", 2)[0];
       request.readFor(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
     }
   }

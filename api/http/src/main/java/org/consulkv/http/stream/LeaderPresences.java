@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Arrival;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.loop.Backoff;
@@ -46,7 +47,7 @@ import org.consulkv.state.Indexed;
 /// Later, it replaces this one. None of this needs a clock, or anything from the client.
 ///
 /// Step 2 fails if the old connection stays open, as that of a balancer may. So the heartbeat also
-/// names its [delay][ApiRequest#delay], and the leader refuses it if another request was opened in
+/// names its [delay][Arrival#delay], and the leader refuses it if another request was opened in
 /// that time. That compares no clocks, but works only with epoll, and under one leader.
 ///
 /// A loss that an outage has kept from the leader is repeated, because a new leader would even
@@ -115,7 +116,7 @@ public final class LeaderPresences {
         () -> send(request, target, opening, options, OPENING_ATTEMPTS));
   }
 
-  /// Sends an ordinary heartbeat whose request is [late][ApiRequest#isLate].
+  /// Sends an ordinary heartbeat whose request is [late][Arrival#isLate].
   ///
   /// @param datacenter empty for this one
   public CompletableFuture<Void> sendLate(
@@ -127,7 +128,8 @@ public final class LeaderPresences {
 
   /// Adds how long the request has waited, and whether its client has left.
   public static Beat asReceived(ApiRequest request, Beat beat) {
-    return (request.isAbandoned() ? beat.asAbandoned() : beat).withAge(request.delay());
+    return (request.arrival().isAbandoned() ? beat.asAbandoned() : beat)
+        .withAge(request.arrival().delay());
   }
 
   private CompletableFuture<Presences.Registration> send(

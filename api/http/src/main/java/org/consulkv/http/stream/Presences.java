@@ -151,7 +151,7 @@ public final class Presences {
       presence = new Presence(request, wait, check, subject);
       subject.requests.add(presence);
     }
-    request.markChanged(); // it can end with an error after its heartbeat
+    request.responder().markChanged(); // it can end with an error after its heartbeat
     request.exchange().setPending(presence);
     presence.begin(heartbeat);
   }
@@ -159,6 +159,7 @@ public final class Presences {
   /// Completes on the event loop, and fails if the client has closed the request by then.
   static CompletableFuture<Void> requireClient(ApiRequest request) {
     return request
+        .arrival()
         .detectAbandonment()
         .thenAccept(abandoned -> {
           if (abandoned) {
@@ -261,7 +262,7 @@ public final class Presences {
         long nanos = wait.toNanos();
         lines =
             loop.scheduleWithFixedDelay(
-                () -> request.authorizeAgain(this::sendLine, this::end),
+                () -> request.passes().authorizeAgain(this::sendLine, this::end),
                 nanos,
                 nanos,
                 TimeUnit.NANOSECONDS);

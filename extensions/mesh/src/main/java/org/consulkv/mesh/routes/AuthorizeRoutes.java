@@ -94,9 +94,11 @@ public record AuthorizeRoutes(ReadHandler reading) {
         reading.alwaysCached(request, target),
         authorize,
         (decision, options) -> {
-          request.json(
-              reading.cacheHeaders(request.reply(200), options),
-              json -> ConnectionDecision.JSON.write(json, decision));
+          request
+              .responder()
+              .json(
+                  reading.cacheHeaders(request.reply(200), options),
+                  json -> ConnectionDecision.JSON.write(json, decision));
         });
   }
 

@@ -53,7 +53,8 @@ public record CaRoutes(ReadHandler reading) {
   /// Runs the step when the authority exists. The leader creates a missing one.
   void whenCreated(ApiRequest request, Runnable step) {
     request.whenAnswered(
-        CaOperations.whenCreated(request.api().gateway(), request.admitted()), _ -> step.run());
+        CaOperations.whenCreated(request.api().gateway(), request.passes().admitted()),
+        _ -> step.run());
   }
 
   private void configuration(ApiRequest request) {

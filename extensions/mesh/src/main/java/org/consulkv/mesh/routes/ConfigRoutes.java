@@ -70,7 +70,7 @@ public record ConfigRoutes(ReadHandler reading) {
       throws JsonDecodeException {
     Fields fields = ConfigJson.read(body);
     OptionalLong expectedIndex = expectedIndex(request.query().first(Parameter.CAS));
-    request.requireDatacenter(); // is reported before an invalid entry
+    request.passes().requireDatacenter(); // is reported before an invalid entry
     return new ConfigOperations.Put(ConfigEntries.parse(fields), expectedIndex);
   }
 

@@ -25,8 +25,8 @@ final class ConnectRequests {
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.
   static Route.Endpoint guarded(Route.Endpoint endpoint) {
     return request -> {
-      if (!ViewedRequests.includes(request)) {
-        request.requireDatacenter();
+      if (!ViewedRequests.includes(request.head())) {
+        request.passes().requireDatacenter();
       }
       requireEnabled(request);
       endpoint.answer(request);

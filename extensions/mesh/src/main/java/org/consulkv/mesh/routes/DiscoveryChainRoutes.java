@@ -57,7 +57,7 @@ public record DiscoveryChainRoutes(ReadHandler reading, CaRoutes ca) {
     if (request.restText().isEmpty()) {
       throw ApiRequest.badRequest("Bad request: Missing chain name");
     }
-    String own = ViewedRequests.datacenter(request);
+    String own = ViewedRequests.datacenter(request.head());
     String requested = request.query().first(Parameter.COMPILE_DC);
     var query =
         new ChainRead(
@@ -69,7 +69,7 @@ public record DiscoveryChainRoutes(ReadHandler reading, CaRoutes ca) {
                 ChainCompiler.Form.CLASSIC));
     ReadOptions options = reading.cached(request, reading.options(request), query);
     Runnable answer = () -> reading.answer(request, options, query, FORMAT);
-    if (ViewedRequests.includes(request)) {
+    if (ViewedRequests.includes(request.head())) {
       answer.run(); // without an authority it is forwarded, and the server creates one
     } else {
       ca.whenCreated(request, answer);

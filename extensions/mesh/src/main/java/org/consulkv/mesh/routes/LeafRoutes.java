@@ -104,16 +104,16 @@ public final class LeafRoutes {
       Future<?> timer =
           request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
       Optional<TokenWatch> token =
-          cached.map(_ -> TokenWatch.start(request.admitted(), this::answerNow));
+          cached.map(_ -> TokenWatch.start(request.passes().admitted(), this::answerNow));
       var _ =
           next.whenCompleteAsync(
               (leaf, failure) -> {
                 timer.cancel(false);
                 token.ifPresent(TokenWatch::cancel);
                 if (failure == null) {
-                  request.authorizeAgain(() -> send(leaf), request::fail);
+                  request.passes().authorizeAgain(() -> send(leaf), request::fail);
                 } else if (!next.isCancelled()) {
-                  request.authorizeAgain(() -> request.sendError(failure), request::fail);
+                  request.passes().authorizeAgain(() -> request.sendError(failure), request::fail);
                 }
               },
               request.exchange().loop());
@@ -145,9 +145,11 @@ public final class LeafRoutes {
 
     private void send(Leaf leaf) {
       Response reply = request.reply(200).index(leaf.index()).headerLines(Headers.LEADER_IS_HERE);
-      request.json(
-          cached.equals(Optional.of(leaf)) ? reply.cacheHit(0) : reply.cacheMiss(),
-          json -> LEAF.write(json, new Issued(request.restText(), leaf)));
+      request
+          .responder()
+          .json(
+              cached.equals(Optional.of(leaf)) ? reply.cacheHit(0) : reply.cacheMiss(),
+              json -> LEAF.write(json, new Issued(request.restText(), leaf)));
     }
   }
 }

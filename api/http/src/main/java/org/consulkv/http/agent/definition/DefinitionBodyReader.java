@@ -21,7 +21,7 @@ public final class DefinitionBodyReader {
     return request ->
         request.decode(
             DefinitionBodyReader::readService,
-            it -> then.accept(request, it.withDefaultToken(request.token())));
+            it -> then.accept(request, it.withDefaultToken(request.head().token())));
   }
 
   public static ServiceDefinition readService(byte[] body) throws JsonDecodeException {
@@ -35,7 +35,7 @@ public final class DefinitionBodyReader {
     return request ->
         request.decode(
             DefinitionBodyReader::readCheck,
-            it -> then.accept(request, it.withDefaultToken(request.token())));
+            it -> then.accept(request, it.withDefaultToken(request.head().token())));
   }
 
   public static CheckDefinition readCheck(byte[] body) throws JsonDecodeException {

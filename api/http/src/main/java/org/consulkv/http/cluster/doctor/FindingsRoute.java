@@ -71,12 +71,12 @@ public final class FindingsRoute {
 
   private void findings(ApiRequest request) {
     var report = new Report(request.query().all(Parameter.IGNORE));
-    String token = request.token();
+    String token = request.head().token();
     if (!token.isEmpty() && HttpHeaderValidationUtil.validateValidHeaderValue(token) >= 0) {
       throw ApiRequest.badRequest("Invalid token: it contains a control character");
     }
     request.exchange().trace().waitUntilEnd(); // probes that time out are no slow request
-    CallerId caller = request.callerId();
+    CallerId caller = request.passes().callerId();
     long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
     var examination =
         new Examination(path -> get(request.exchange(), path, token, deadlineNanos), report);

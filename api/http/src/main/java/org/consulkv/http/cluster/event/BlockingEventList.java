@@ -34,7 +34,7 @@ final class BlockingEventList implements PendingResponse, Runnable {
     events.addListener(this);
     request.exchange().setPending(this);
     timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-    token = TokenWatch.start(request.admitted(), this::answerNow);
+    token = TokenWatch.start(request.passes().admitted(), this::answerNow);
     answerIfChanged(); // an event may have arrived in the meantime
   }
 
@@ -52,7 +52,9 @@ final class BlockingEventList implements PendingResponse, Runnable {
   @Override
   public void answerNow() {
     if (end()) {
-      request.authorizeAgain(() -> EventRoutes.send(request, events.list(name)), request::fail);
+      request
+          .passes()
+          .authorizeAgain(() -> EventRoutes.send(request, events.list(name)), request::fail);
     }
   }
 

@@ -12,6 +12,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route.Trait;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -64,11 +65,11 @@ public record EventRoutes(ReadHandler reading, UserEvents events) {
     if (name.isEmpty()) {
       throw ApiRequest.badRequest("Missing name");
     }
-    request.requireDatacenter();
+    request.passes().requireDatacenter();
     CompletableFuture<UserEvent> fired =
         events.fire(
             name,
-            Bytes.owning(request.rawBody()),
+            Bytes.owning(RequestBudget.rawBody(request)),
             request.query().first(Parameter.NODE),
             request.query().first(Parameter.SERVICE),
             request.query().first(Parameter.TAG_EVENT));
@@ -93,7 +94,10 @@ public record EventRoutes(ReadHandler reading, UserEvents events) {
 
   static void send(ApiRequest request, List<UserEvent> all) {
     List<UserEvent> list = request.caller().readable(READABLE, all);
-    request.json(
-        request.reply(200).index(UserEvents.index(all)), json -> EVENT.list().write(json, list));
+    request
+        .responder()
+        .json(
+            request.reply(200).index(UserEvents.index(all)),
+            json -> EVENT.list().write(json, list));
   }
 }

@@ -164,8 +164,12 @@ public record OperatorRoutes(ReadHandler reading) {
     request.run(
         new AutopilotOperations.Health(),
         health ->
-            request.json(
-                request.reply(health.healthy() ? 200 : UNHEALTHY).errorKind(ErrorKind.UNHEALTHY),
-                json -> AutopilotJson.HEALTH.write(json, health)));
+            request
+                .responder()
+                .json(
+                    request
+                        .reply(health.healthy() ? 200 : UNHEALTHY)
+                        .errorKind(ErrorKind.UNHEALTHY),
+                    json -> AutopilotJson.HEALTH.write(json, health)));
   }
 }

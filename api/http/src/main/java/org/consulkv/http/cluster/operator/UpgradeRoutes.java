@@ -50,6 +50,6 @@ public record UpgradeRoutes(ClusterUpgrade upgrade) {
   }
 
   private static CallOptions options(ApiRequest request) {
-    return CallOptions.of(request.effectiveToken()).in(request.datacenter());
+    return CallOptions.of(request.effectiveToken()).in(request.head().datacenter());
   }
 }

@@ -71,7 +71,7 @@ public final class UsageRoute {
       reading.answer(request, new Usage.Count(), local);
       return;
     }
-    request.requireDatacenter();
+    request.passes().requireDatacenter();
     long index = ReadOptions.of(request).index();
     request.follow(
         read(request, "index=" + index),
@@ -131,7 +131,8 @@ public final class UsageRoute {
         request.send(
             reply.body(
                 Json.bytes(
-                    request.pretty(), json -> BY_DATACENTER.inside("Usage").write(json, usage))));
+                    request.head().pretty(),
+                    json -> BY_DATACENTER.inside("Usage").write(json, usage))));
         return;
       }
       String name = remaining.getFirst();

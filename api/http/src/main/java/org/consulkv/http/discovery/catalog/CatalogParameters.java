@@ -27,7 +27,7 @@ public final class CatalogParameters {
     return new ListOptions<>(
         nodeMeta(query),
         Filter.parse(query.first(Parameter.FILTER), selectors),
-        near.equals(THIS_AGENT) ? request.nodeName() : near);
+        near.equals(THIS_AGENT) ? request.head().nodeName() : near);
   }
 
   /// The key-value pairs of `?node-meta=key:value`, all of which must match.
@@ -43,7 +43,8 @@ public final class CatalogParameters {
 
   /// The translation of addresses for the client of this request.
   public static WanAddresses addresses(ApiRequest request) {
-    return new WanAddresses(request.settings().translatesFor(), ViewedRequests.datacenter(request));
+    return new WanAddresses(
+        request.head().settings().translatesFor(), ViewedRequests.datacenter(request.head()));
   }
 
   /// The name at the end of the path.

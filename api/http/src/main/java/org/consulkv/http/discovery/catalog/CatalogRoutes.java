@@ -155,10 +155,12 @@ public final class CatalogRoutes {
     ReadOptions options = reading.cached(request, ReadOptions.of(request), request.route().path());
     BiConsumer<List<String>, ReadOptions> send =
         (names, answered) ->
-            request.json(
-                reading.cacheHeaders(request.reply(200), answered),
-                json -> Json.value(json, names));
-    if (ViewedRequests.includes(request)) {
+            request
+                .responder()
+                .json(
+                    reading.cacheHeaders(request.reply(200), answered),
+                    json -> Json.value(json, names));
+    if (ViewedRequests.includes(request.head())) {
       reading.run(request, options, new Datacenters(), send);
     } else { // also for a datacenter that is unknown, where no operation would run
       request.follow(
@@ -197,7 +199,7 @@ public final class CatalogRoutes {
             list(request, CatalogSelectors.INSTANCE),
             addresses(request),
             options.blocks());
-    boolean counts = !connect && !ViewedRequests.includes(request);
+    boolean counts = !connect && !ViewedRequests.includes(request.head());
     if (counts) {
       counters.count(name, tags);
     }

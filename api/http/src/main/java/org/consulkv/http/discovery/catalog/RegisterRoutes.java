@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.BodyDecoder;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
@@ -115,13 +116,13 @@ public record RegisterRoutes(String datacenter) {
   }
 
   private <C extends CatalogCommand> void write(
-      ApiRequest request, ApiRequest.BodyReader<RegisterBody<C>> reader) {
+      ApiRequest request, BodyDecoder.BodyReader<RegisterBody<C>> reader) {
     request.decode(
         reader,
         body -> {
           var change = new CatalogWrites.Change(body.command(), false);
           request.caller().audit().concerns(change::resources); // also if it is forwarded
-          request.addressTo(body.datacenter());
+          request.passes().addressTo(body.datacenter());
           request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
         });
   }

@@ -95,7 +95,7 @@ public final class CoordinateRoutes {
         body -> {
           var update = new CoordinateOperations.Update(body.coordinate(), false);
           request.caller().audit().concerns(update::resources); // also if it is forwarded
-          request.addressTo(body.datacenter());
+          request.passes().addressTo(body.datacenter());
           request.run(update, _ -> request.ok());
         });
   }

@@ -166,9 +166,11 @@ public record QueryRoutes(ReadHandler reading) {
                 request,
                 found,
                 query ->
-                    request.json(
-                        head(request, answered),
-                        json -> EXPLANATION.write(json, new Explanation(query, answered)))));
+                    request
+                        .responder()
+                        .json(
+                            head(request, answered),
+                            json -> EXPLANATION.write(json, new Explanation(query, answered)))));
   }
 
   /// A missing query has a response without the headers of a read, and at once.
@@ -203,7 +205,7 @@ public record QueryRoutes(ReadHandler reading) {
                   false,
                   GoNumberParser::bool,
                   "Error parsing 'connect' value: "),
-              request.nodeName(),
+              request.head().nodeName(),
               request.query().first(Parameter.NEAR),
               source(request));
     } catch (ApiException e) {
@@ -233,11 +235,13 @@ public record QueryRoutes(ReadHandler reading) {
     QueryResult result = found.get();
     var execution = new Execution(result, CatalogParameters.addresses(request), options);
     Response head = head(request, options);
-    request.json(
-        result.belowThreshold() ? head.header(Headers.BELOW_THRESHOLD, "true") : head,
-        ResponseFormat.JSON_BYTES + result.nodes().size() * ResponseFormat.ELEMENT_BYTES,
-        () -> memoryOf(request, result, stateMark),
-        json -> EXECUTION.write(json, execution));
+    request
+        .responder()
+        .json(
+            result.belowThreshold() ? head.header(Headers.BELOW_THRESHOLD, "true") : head,
+            ResponseFormat.JSON_BYTES + result.nodes().size() * ResponseFormat.ELEMENT_BYTES,
+            () -> memoryOf(request, result, stateMark),
+            json -> EXECUTION.write(json, execution));
   }
 
   /// Instances that another agent has sent are copies, which no state counts.

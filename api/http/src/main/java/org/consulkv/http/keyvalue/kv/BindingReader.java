@@ -197,15 +197,15 @@ public final class BindingReader {
 
   /// In another datacenter, the agent's name would mean another node, or none.
   private static String agentNode(ApiRequest request) {
-    if (!request.agentDatacenter().equals(request.api().config().datacenter())) {
+    if (!request.head().agentDatacenter().equals(request.api().config().datacenter())) {
       throw ApiRequest.badRequest(
           "Invalid check: a key of another datacenter can only name checks with their node");
     }
-    if (request.nodeName().isEmpty()) {
+    if (request.head().nodeName().isEmpty()) {
       throw new ApiException(
           ErrorKind.FORBIDDEN, Denial.PHRASE + ": the forwarding agent may not act for its node");
     }
-    return request.nodeName();
+    return request.head().nodeName();
   }
 
   private static ObjectNode ownFields(QueryString query) {

@@ -12,6 +12,7 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.SafetySnapshotHeader;
@@ -318,7 +319,7 @@ public final class KvRoutes {
     Optional<Long> cas =
         query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
     Duration ttl = KvParameters.ttl(query);
-    Bytes value = Bytes.owning(request.rawBody("kv_max_value_size"));
+    Bytes value = Bytes.owning(RequestBudget.rawBody(request, "kv_max_value_size"));
     KvCommand.ValueWrite write;
     if (cas.isPresent()) {
       write = new KvCommand.CompareAndSet(key, value, flags, cas.get());
@@ -345,13 +346,15 @@ public final class KvRoutes {
     if (outcome instanceof KvOutcome.Acquired(long fence)) {
       reply.header(Headers.FENCE, fence);
     }
-    request.json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
+    request
+        .responder()
+        .json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
   }
 
   private static void bind(ApiRequest request) {
     refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse", "ttl", "flags");
     Binding binding = BindingReader.fromParameters(request);
-    if ((binding == null) == (request.rawBody().length == 0)) {
+    if ((binding == null) == (RequestBudget.rawBody(request).length == 0)) {
       throw ApiRequest.badRequest("Give the checks either in the body or as parameters");
     }
     Consumer<Binding> bind = it -> answer(request, new KvWrites.Bind(new Key(request.rest()), it));
@@ -383,11 +386,13 @@ public final class KvRoutes {
     Key key = new Key(request.rest());
     var heartbeat = new KeyCheckOperations.Heartbeat(key, status, query.first(Parameter.NOTE));
     String datacenter =
-        request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
+        request.head().datacenter().equals(request.head().agentDatacenter())
+            ? ""
+            : request.head().datacenter();
     Consumer<Void> acknowledge = _ -> request.json(json -> json.writeBoolean(true));
     if (Presences.isRequestedBy(request)) {
       presences.open(request, new KeyTarget(key), datacenter, heartbeat.beat());
-    } else if (request.isLate()) {
+    } else if (request.arrival().isLate()) {
       request.follow(
           presences.sendLate(request, new KeyTarget(key), datacenter, heartbeat.beat()),
           acknowledge);
@@ -511,9 +516,11 @@ public final class KvRoutes {
       request.run(
           new KvWrites.DeleteAll(message),
           saved ->
-              request.json(
-                  SafetySnapshotHeader.add(request.reply(200), saved),
-                  json -> json.writeBoolean(true)));
+              request
+                  .responder()
+                  .json(
+                      SafetySnapshotHeader.add(request.reply(200), saved),
+                      json -> json.writeBoolean(true)));
     } else {
       answer(request, cas.isPresent() ? new KvWrites.DeleteCas(key, cas.get(), message) : delete);
     }

@@ -63,9 +63,9 @@ public record SessionRoutes(ReadHandler reading) {
 
   private void create(ApiRequest request) {
     NodeChoice byDefault =
-        request.settings().agentless() ? NodeChoice.AGENTLESS_AGENT : NodeChoice.AGENT;
+        request.head().settings().agentless() ? NodeChoice.AGENTLESS_AGENT : NodeChoice.AGENT;
     request.decode(
-        bytes -> SessionJson.request(bytes, request.nodeName(), byDefault),
+        bytes -> SessionJson.request(bytes, request.head().nodeName(), byDefault),
         create ->
             request.run(
                 create,

@@ -125,7 +125,7 @@ public final class TxnRoutes {
   }
 
   private void put(ApiRequest request) {
-    int length = request.rawBody("txn_max_req_len").length;
+    int length = RequestBudget.rawBody(request, "txn_max_req_len").length;
     request.decode(
         "Failed to parse body: ",
         body -> parse(request, body),
@@ -143,7 +143,7 @@ public final class TxnRoutes {
         new TxnOperations.MayExceed(HttpLimits.WHOLE_ANSWER_BYTES, transaction, requestBytes),
         isLong -> {
           if (isLong) {
-            Response.requireRoom(request.callerId());
+            Response.requireRoom(request.passes().callerId());
             if (request.exchange().needsShortResponse()) {
               request.exchange().returnForStreaming();
               return;
@@ -153,11 +153,13 @@ public final class TxnRoutes {
           request.run(
               new TxnOperations.Run(transaction, request.query().first(Parameter.MESSAGE)),
               result ->
-                  request.json(
-                      reply(request, result),
-                      TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
-                      () -> OutputBudget.Shared.ofState(stateMark),
-                      json -> TxnJson.written(json, result)));
+                  request
+                      .responder()
+                      .json(
+                          reply(request, result),
+                          TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
+                          () -> OutputBudget.Shared.ofState(stateMark),
+                          json -> TxnJson.written(json, result)));
         });
   }
 
@@ -168,11 +170,13 @@ public final class TxnRoutes {
     BiConsumer<TxnResult, ReadOptions> answer =
         (result, answered) -> {
           readTime.record(System.nanoTime() - startNanos);
-          request.json(
-              reading.leaderHeaders(reply(request, result), answered).readOnly(),
-              TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
-              () -> OutputBudget.Shared.ofState(stateMark),
-              json -> TxnJson.read(json, result, NO_INDEX));
+          request
+              .responder()
+              .json(
+                  reading.leaderHeaders(reply(request, result), answered).readOnly(),
+                  TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
+                  () -> OutputBudget.Shared.ofState(stateMark),
+                  json -> TxnJson.read(json, result, NO_INDEX));
         };
 
     reading.run(request, options, new TxnOperations.Run(transaction), answer);

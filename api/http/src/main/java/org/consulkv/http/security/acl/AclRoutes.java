@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.engine.error.ApiException;
@@ -92,7 +93,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
   private void bootstrap(ApiRequest request) {
     Consumer<String> run =
         secret -> request.respond(new BootstrapReset(dataDir, secret), AclJson.BOOTSTRAP_TOKEN);
-    if (request.rawBody().length == 0) {
+    if (RequestBudget.rawBody(request).length == 0) {
       run.accept("");
     } else {
       AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY, it -> run.accept(it.secret()));

@@ -121,7 +121,7 @@ record PolicyRoutes(ReadHandler reading) {
       reply.header(Headers.WARNING, warning.text().replaceAll("[^ -~]", "?"));
       reply.header(Headers.WARNING_KIND, warning.kind().text());
     }
-    request.json(reply, json -> AclJson.POLICY.write(json, policy));
+    request.responder().json(reply, json -> AclJson.POLICY.write(json, policy));
   }
 
   private void policy(ApiRequest request) {

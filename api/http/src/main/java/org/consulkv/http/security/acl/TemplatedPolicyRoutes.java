@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.consulkv.base.text.Choices;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.engine.operation.Placement;
@@ -50,7 +51,7 @@ final class TemplatedPolicyRoutes {
   private static void preview(ApiRequest request) {
     PolicyTemplate template = named(request);
     Consumer<Policy> send = policy -> request.json(json -> AclJson.POLICY.write(json, policy));
-    if (request.rawBody().length == 0) {
+    if (RequestBudget.rawBody(request).length == 0) {
       send.accept(template.preview(""));
     } else {
       AclRequests.body(

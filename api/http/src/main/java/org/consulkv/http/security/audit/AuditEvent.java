@@ -89,14 +89,14 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
     ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
-            .put("operation", sanitized(call.methodName()))
+            .put("operation", sanitized(call.head().methodName()))
             .put("endpoint", sanitized(prefix + withoutSecrets(prefix, call.restText())))
             .put("request_id", call.exchange().trace().id());
     if (call.origin().isPresent()) {
       putPeer(request, call.exchange().peer());
       request
           .putObject("reported")
-          .put("node", sanitized(call.nodeName()))
+          .put("node", sanitized(call.head().nodeName()))
           .put("client_addr", sanitized(call.clientIp()));
     } else {
       String address =

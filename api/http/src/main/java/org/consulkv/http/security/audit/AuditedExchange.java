@@ -95,7 +95,7 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
     ObjectNode details = AuditEvent.requestOf(request);
     // A token that is revoked during a blocking query can no longer be looked up.
     CompletableFuture<String> known =
-        request.isAuthenticated()
+        request.passes().isAuthenticated()
             ? CompletableFuture.completedFuture(request.caller().accessor())
             : request.api().access().accessorOf(request.effectiveToken());
     return known.thenApply(
