@@ -1,7 +1,6 @@
 package org.consulkv.routing.retry;
 
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
@@ -20,10 +19,8 @@ final class Hold {
   private final Router router;
   private final Routable request;
 
-  /// Empty before the first failure.
-  private OptionalLong untilNanos = OptionalLong.empty();
-
-  private long leftNanos;
+  private boolean isStarted;
+  private long untilNanos;
   private long excusedNanos;
   private int pauses;
 
@@ -35,13 +32,16 @@ final class Hold {
     this.request = request;
   }
 
-  boolean hasTimeLeft() {
-    long now = router.nanos();
-    if (untilNanos.isEmpty()) {
-      untilNanos = OptionalLong.of(request.sinceNanos() + router.holdTimeout().toNanos());
+  /// Starts the time, unless it runs already. All methods but [#leave] need that.
+  void start() {
+    if (!isStarted) {
+      untilNanos = request.sinceNanos() + router.holdTimeout().toNanos();
+      isStarted = true;
     }
-    leftNanos = untilNanos.getAsLong() - now;
-    return leftNanos > 0 && request.holds() && !request.deadline().hasPassed(now);
+  }
+
+  boolean hasTimeLeft(long nowNanos) {
+    return untilNanos - nowNanos > 0 && request.holds() && !request.deadline().hasPassed(nowNanos);
   }
 
   /// Gives back the time that a blocking query has waited on a working server, or it would fail in
@@ -51,31 +51,27 @@ final class Hold {
   void excuseWait(long nanos, Duration limit) {
     if (nanos >= ServerSearch.WAITED.toNanos() && excusedNanos + nanos < limit.toNanos()) {
       excusedNanos += nanos;
-      untilNanos = OptionalLong.of(untilNanos.orElseThrow() + nanos);
+      untilNanos += nanos;
     }
   }
 
   /// Leaves at least this time, or all of the timeout.
-  void extendTo(Duration least) {
+  void extendTo(Duration least, long nowNanos) {
     long leastNanos = Math.min(least.toNanos(), router.holdTimeout().toNanos());
-    if (leftNanos < leastNanos) {
-      untilNanos = OptionalLong.of(router.nanos() + leastNanos);
-    }
+    untilNanos = nowNanos + Math.max(untilNanos - nowNanos, leastNanos);
   }
 
   /// Leaves at most this time.
-  void shortenTo(Duration most) {
-    if (hasTimeLeft() && leftNanos > most.toNanos()) {
-      untilNanos = OptionalLong.of(router.nanos() + most.toNanos());
-    }
+  void shortenTo(Duration most, long nowNanos) {
+    untilNanos = nowNanos + Math.min(untilNanos - nowNanos, most.toNanos());
   }
 
-  /// Pauses within the time that [#hasTimeLeft] has found. The request keeps its place until
-  /// [#leave], so that newer ones cannot take it between two pauses.
+  /// Pauses within the time that is left. The request keeps its place until [#leave], so that newer
+  /// ones cannot take it between two pauses.
   ///
   /// @param destination null for this agent
   /// @return fails if too many requests are waiting
-  CompletableFuture<Void> pause(@Nullable Destination destination) {
+  CompletableFuture<Void> pause(@Nullable Destination destination, long nowNanos) {
     if (release == null) {
       Account places = router.waitingPlaces(destination);
       CallerId caller = request.caller();
@@ -87,7 +83,8 @@ final class Hold {
       release = () -> places.release(caller, 1);
     }
     var pause = new CompletableFuture<Void>();
-    router.pause(destination, pauses++, Duration.ofNanos(leftNanos), () -> pause.complete(null));
+    Duration left = Duration.ofNanos(untilNanos - nowNanos);
+    router.pause(destination, pauses++, left, () -> pause.complete(null));
     return pause;
   }
 

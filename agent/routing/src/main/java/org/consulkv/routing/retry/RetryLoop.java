@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -14,7 +13,6 @@ import org.consulkv.limits.overload.AdmissionQueue.Ending;
 import org.consulkv.limits.overload.AdmissionQueue.Permit;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
-import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.retry.RetryPolicy.Decision;
 import org.consulkv.routing.retry.RetryPolicy.Failure;
@@ -56,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A request has one try or pause at a time.
 /// - It ends once: with an answer, [Routable#fail], [Routable#returnToSender] or [#cancel].
-/// - Once a write is [#lost], its client hears of no other error, because every other one would
+/// - Once a write is [Lost], its client hears of no other error, because every other one would
 ///   suggest that nothing was changed. Only the answer to an inquiry lifts that.
 ///
 /// Threading: one step at a time, on the threads of the front end, the network and timers.
@@ -73,41 +71,60 @@ public final class RetryLoop {
 
   private final Router router;
   private final Routable request;
+  private final Hold hold;
+  private final Steps steps = new Steps();
+
+  private Place place = Local.HERE;
+  private Effect effect = Known.NONE;
 
   /// Null unless the next try is an attempt of a retryable write, or an inquiry.
   private @Nullable WriteAttempt attempt;
 
-  /// Null while the request runs here.
-  private @Nullable Leg leg;
-
-  /// The error about a write that may have had an effect.
-  private @Nullable Throwable lost;
-
-  /// Held from the admission to the first call, which takes it over.
-  private @Nullable Permit permit;
-
-  private final Hold hold;
   private int refusals;
   private boolean wasSent;
-  private long sentNanos;
 
-  /// The call or pause in progress.
-  private volatile @Nullable CompletableFuture<?> step;
+  /// Where the tries run. A redirect begins a [Leg], and [#runHere] ends it.
+  private sealed interface Place {
+    /// Null for this agent.
+    @Nullable Destination destination();
 
-  private volatile @Nullable Throwable interruption;
-  private volatile boolean isCancelled;
+    boolean has(Trait trait);
+  }
 
-  /// The call in progress, as its transport has returned it.
-  private volatile @Nullable Future<?> lastCall;
+  private enum Local implements Place {
+    HERE;
 
-  private volatile boolean isAbandoned;
+    @Override
+    public @Nullable Destination destination() {
+      return null;
+    }
 
-  /// The way of the request from a redirect on.
-  private record Leg(Redirect redirect, RoutedCall call, Receivers receivers) {
-    Destination destination() {
-      return redirect.destination();
+    @Override
+    public boolean has(Trait trait) {
+      return false;
     }
   }
+
+  private record Leg(Redirect redirect, RoutedCall call, Receivers receivers) implements Place {
+    @Override
+    public Destination destination() {
+      return redirect.destination();
+    }
+
+    @Override
+    public boolean has(Trait trait) {
+      return call.has(trait);
+    }
+  }
+
+  /// What the tries so far may have changed without the client's knowledge.
+  private sealed interface Effect {}
+
+  private enum Known implements Effect {
+    NONE
+  }
+
+  private record Lost(Throwable error) implements Effect {}
 
   /// @param attempt that of the first try; null for an ordinary request
   public RetryLoop(Router router, Routable request, @Nullable WriteAttempt attempt) {
@@ -122,7 +139,7 @@ public final class RetryLoop {
     Throwable cause = AsyncErrors.cause(problem);
     switch (cause) {
       case ReplayedException outcome -> {
-        lost = null;
+        effect = Known.NONE;
         fail(outcome);
       }
       default -> decide(failureHere(cause), cause);
@@ -131,60 +148,51 @@ public final class RetryLoop {
 
   /// Ends the present or the next call or pause, and fails the request.
   public void interrupt(Throwable reason) {
-    interruption = reason;
-    CompletableFuture<?> open = step;
-    if (open != null) {
-      open.completeExceptionally(reason);
-    }
+    steps.stop(new Steps.Interrupted(reason));
   }
 
   /// As [#interrupt], for a caller that has left. It gets no error.
   public void cancel() {
-    isCancelled = true;
-    CompletableFuture<?> open = step;
-    if (open != null) {
-      open.cancel(false);
-    }
+    steps.stop(Steps.Caller.CANCELLED);
   }
 
   /// Reports to the receivers of the present call and of all later ones that the client has left.
   /// The request continues.
   public void abandon() {
-    isAbandoned = true;
-    Abandonable.abandon(lastCall);
+    steps.abandon();
   }
 
-  private void sent(Future<?> call) {
-    lastCall = call;
-    if (isAbandoned) {
-      Abandonable.abandon(call);
-    }
+  private void decide(Failure failure, @Nullable Throwable cause) {
+    decide(failure, cause, null);
   }
 
   /// @param cause null if nothing has failed, and the leg only needs a receiver
-  private void decide(Failure failure, @Nullable Throwable cause) {
+  /// @param permit for the first call, which takes it over
+  private void decide(Failure failure, @Nullable Throwable cause, @Nullable Permit permit) {
     Kind kind = kind();
-    if (failure == Failure.LOST && lost == null && (leg == null || !leg.call().has(Trait.QUERY))) {
-      lost = cause;
+    if (failure == Failure.LOST && effect == Known.NONE && !place.has(Trait.QUERY)) {
+      effect = new Lost(requireNonNull(cause));
     }
     InetSocketAddress next = null;
     boolean hasNext;
     if (cause instanceof AttemptRefusedException) {
-      lost = null;
+      effect = Known.NONE;
       hasNext = ++refusals <= IMMEDIATE_ATTEMPTS;
     } else {
       next = nextReceiver(failure, kind);
       hasNext = next != null;
     }
     Runnable fallback = hasNext ? null : fallback();
-    // A malformed request may be unable to say how long it waits.
-    boolean hasTimeLeft = failure != Failure.ERROR && hold.hasTimeLeft();
+    if (failure != Failure.ERROR) { // a malformed request may be unable to say how long it waits
+      hold.start();
+    }
+    long nowNanos = router.nanos();
+    boolean hasTimeLeft = failure != Failure.ERROR && hold.hasTimeLeft(nowNanos);
     var now = new Situation(kind, isFirst(), hasNext, fallback != null, hasTimeLeft);
 
     Decision decision = RetryPolicy.after(failure, now);
     if (permit != null && decision != Decision.TRY_NEXT) {
       permit.release(Ending.UNMEASURED); // a request that waits for a leader is no load
-      permit = null;
     }
     switch (decision) {
       case TRY_NEXT -> {
@@ -192,28 +200,29 @@ public final class RetryLoop {
           attempt = router.attempts().after(refusal);
           startOver();
         } else {
-          send(requireNonNull(leg), requireNonNull(next));
+          send((Leg) place, requireNonNull(next), permit);
         }
       }
       case FALL_BACK -> requireNonNull(fallback).run();
       case WAIT -> {
         if (cause instanceof AttemptRefusedException refusal) {
           attempt = router.attempts().after(refusal);
-          pause(this::startOver);
+          await(hold.pause(place.destination(), nowNanos), nowNanos, _ -> startOver());
         } else {
-          pause(this::nextRound);
+          await(hold.pause(place.destination(), nowNanos), nowNanos, _ -> nextRound());
         }
       }
       case ASK -> {
         attempt = requireNonNull(attempt).inquiry();
         if (refusals == 0) {
-          hold.extendTo(MIN_INQUIRY);
+          hold.extendTo(MIN_INQUIRY, nowNanos);
         }
         startOver();
       }
       case RETURN -> {
         hold.leave();
-        request.returnToSender(lost != null ? lost : forSender(failure, cause));
+        request.returnToSender(
+            effect instanceof Lost lost ? lost.error() : forSender(failure, cause));
       }
       case FAIL -> fail(forClient(failure, cause));
     }
@@ -228,16 +237,16 @@ public final class RetryLoop {
     }
     try {
       RoutedCall call = request.callTo(destination);
-      leg = new Leg(redirect, call, receivers(destination, call));
+      place = new Leg(redirect, call, receivers(destination, call));
       if (!wasSent && !(destination instanceof Destination.Leader)) {
         router.rateLimiter().admit();
       }
     } catch (RuntimeException refused) {
-      leg = null;
+      place = Local.HERE;
       fail(refused);
       return;
     }
-    decideInTurn(leg);
+    decideInTurn((Leg) place);
   }
 
   /// Only the first call of a request needs a permit, so that no later one is refused here. The
@@ -252,19 +261,18 @@ public final class RetryLoop {
       return;
     }
     CallerId caller = request.caller();
-    permit = queue.tryAcquire(caller);
+    Permit permit = queue.tryAcquire(caller);
     if (permit != null) {
-      decide(Failure.NOT_HERE, null);
+      decide(Failure.NOT_HERE, null, permit);
       return;
     }
     Deadline deadline = request.deadline();
     long bytes = Math.min(request.bodyBytes(), MemoryBudget.SMALL_BYTES);
     AsyncErrors.whenDone(
-        queue.acquire(caller, bytes, () -> isCancelled || deadline.isOver(router.nanos())),
+        queue.acquire(caller, bytes, () -> isCancelled() || deadline.isOver(router.nanos())),
         (granted, refusal) -> {
           if (refusal == null) {
-            permit = granted;
-            decide(Failure.NOT_HERE, null);
+            decide(Failure.NOT_HERE, null, granted);
           } else {
             fail(AsyncErrors.cause(refusal));
           }
@@ -282,17 +290,16 @@ public final class RetryLoop {
     };
   }
 
-  private void send(Leg way, InetSocketAddress receiver) {
+  private void send(Leg way, InetSocketAddress receiver, @Nullable Permit permit) {
     RoutedCall call = way.call();
     Kind kind = kind();
     Invariant.check(
-        lost == null || kind == Kind.REPEATABLE || kind == Kind.INQUIRY,
+        effect == Known.NONE || kind == Kind.REPEATABLE || kind == Kind.INQUIRY,
         "a write is sent again although it may have had an effect");
-    Duration timeout = request.deadline().limit(call.timeout(), router.nanos());
-    var hop =
-        new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, this::sent);
+    long nowNanos = router.nanos();
+    Duration timeout = request.deadline().limit(call.timeout(), nowNanos);
+    var hop = new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, steps);
     wasSent = true;
-    sentNanos = router.nanos();
     CompletableFuture<Answer> answer = AsyncErrors.attempt(() -> call.transport().send(hop));
     if (call.has(Trait.QUERY)) {
       router.endWithLeadership(receiver, call.has(Trait.BLOCKS), answer);
@@ -302,9 +309,8 @@ public final class RetryLoop {
     way.receivers().sent(answer);
     if (permit != null) {
       ForwardingQueues.releaseAfter(answer, permit);
-      permit = null;
     }
-    await(answer, it -> answered(way, it));
+    await(answer, nowNanos, it -> answered(way, it));
   }
 
   private void answered(Leg way, Answer answer) {
@@ -321,24 +327,24 @@ public final class RetryLoop {
   private void deliver(Answer answer) {
     hold.leave();
     if (kind() == Kind.INQUIRY) {
-      lost = null; // a server answers an inquiry only with the outcome, or with a refusal
+      effect = Known.NONE; // a server answers an inquiry only with the outcome, or with a refusal
     }
     try {
       answer.delivery().run();
     } catch (AttemptRefusedException refusal) {
       decide(Failure.REFUSED_ATTEMPT, refusal);
     } catch (RuntimeException reported) {
-      request.fail(lost != null ? lost : reported);
+      request.fail(effect instanceof Lost lost ? lost.error() : reported);
     }
   }
 
-  private void callFailed(Throwable cause) {
+  private void callFailed(Throwable cause, long sentNanos) {
     if (cause instanceof ApiException error) {
       decide(error.kind() == ErrorKind.UNKNOWN_OUTCOME ? Failure.LOST : Failure.ERROR, error);
       return;
     }
     RpcException failure = RpcErrors.ofCall(cause);
-    Leg way = requireNonNull(leg);
+    Leg way = (Leg) place;
     way.receivers().failed(failure);
     if (way.call().has(Trait.BLOCKS)) {
       hold.excuseWait(router.nanos() - sentNanos, way.call().timeout());
@@ -349,7 +355,7 @@ public final class RetryLoop {
       case LOST -> decide(Failure.LOST, OutageException.lost(text, failure));
       case REFUSED -> {
         if (kind() == Kind.INQUIRY && isFirst()) {
-          hold.shortenTo(LAST_INQUIRIES);
+          hold.shortenTo(LAST_INQUIRIES, router.nanos());
           decide(Failure.NOT_HERE, failure);
         } else {
           decide(Failure.ERROR, new ApiException(ErrorKind.REFUSED, text, failure));
@@ -358,39 +364,32 @@ public final class RetryLoop {
     }
   }
 
-  private void pause(Runnable then) {
-    CompletableFuture<Void> pause = hold.pause(leg == null ? null : leg.destination());
-    await(pause, _ -> then.run());
-  }
-
-  private <T> void await(CompletableFuture<T> started, Consumer<T> then) {
-    step = started;
-    Throwable reason = interruption;
-    if (isCancelled) {
-      started.cancel(false);
-    } else if (reason != null) {
-      started.completeExceptionally(reason);
-    }
+  private <T> void await(CompletableFuture<T> started, long startNanos, Consumer<T> then) {
+    steps.begin(started);
     AsyncErrors.whenDone(
         started,
         (value, failure) -> {
-          step = null;
-          lastCall = null;
+          steps.end();
           if (failure == null) {
             then.accept(value);
-          } else if (isCancelled) {
+          } else if (isCancelled()) {
             hold.leave();
-          } else if (failure.equals(interruption)) {
+          } else if (steps.state() instanceof Steps.Interrupted(Throwable reason)
+              && failure.equals(reason)) {
             fail(failure);
           } else {
-            callFailed(AsyncErrors.cause(failure));
+            callFailed(AsyncErrors.cause(failure), startNanos);
           }
         });
   }
 
+  private boolean isCancelled() {
+    return steps.state() == Steps.Caller.CANCELLED;
+  }
+
   /// Begins another round after a pause. A server that may now answer tries that first.
   private void nextRound() {
-    Destination destination = leg == null ? null : leg.destination();
+    Destination destination = place.destination();
     boolean mayAnswer =
         destination == null
             || (destination instanceof Destination.Leader && router.leads())
@@ -404,26 +403,26 @@ public final class RetryLoop {
 
   /// Begins the way of a new attempt, or of an inquiry, which a server answers itself.
   private void startOver() {
-    if (leg == null || router.isServer()) {
-      runHere(false);
-    } else {
-      leg = new Leg(leg.redirect(), leg.call(), receivers(leg.destination(), leg.call()));
+    if (place instanceof Leg leg && !router.isServer()) {
+      place = new Leg(leg.redirect(), leg.call(), receivers(leg.destination(), leg.call()));
       decide(Failure.NOT_HERE, null);
+    } else {
+      runHere(false);
     }
   }
 
   private void runHere(boolean readsHere) {
     hold.leave();
-    leg = null;
+    place = Local.HERE;
     request.runHere(attempt, readsHere);
   }
 
   private void fail(Throwable failure) {
     hold.leave();
-    if (leg != null && !(leg.destination() instanceof Destination.Leader)) {
+    if (place instanceof Leg leg && !(leg.destination() instanceof Destination.Leader)) {
       router.rateLimiter().countFailure();
     }
-    request.fail(lost != null ? lost : failure);
+    request.fail(effect instanceof Lost lost ? lost.error() : failure);
   }
 
   private Failure failureHere(Throwable cause) {
@@ -444,14 +443,11 @@ public final class RetryLoop {
     if (attempt != null) {
       return attempt.isInquiry() ? Kind.INQUIRY : Kind.ATTEMPT;
     }
-    boolean isRepeatable =
-        leg != null && (leg.call().has(Trait.QUERY) || leg.call().has(Trait.IDEMPOTENT));
-    return isRepeatable ? Kind.REPEATABLE : Kind.WRITE;
+    return place.has(Trait.QUERY) || place.has(Trait.IDEMPOTENT) ? Kind.REPEATABLE : Kind.WRITE;
   }
 
   private boolean isFirst() {
-    return (leg != null && leg.destination() instanceof Destination.Datacenter)
-        || request.role() == Role.FIRST;
+    return place.destination() instanceof Destination.Datacenter || request.role() == Role.FIRST;
   }
 
   /// Asks the receivers only if the answer can matter, because they take that for a try.
@@ -459,17 +455,20 @@ public final class RetryLoop {
     boolean matters =
         failure == Failure.NOT_HERE
             || (failure == Failure.LOST && (kind == Kind.REPEATABLE || kind == Kind.INQUIRY));
-    return matters && leg != null && !request.deadline().hasPassed(router.nanos())
+    return matters && place instanceof Leg leg && !request.deadline().hasPassed(router.nanos())
         ? leg.receivers().next()
         : null;
   }
 
   private @Nullable Runnable fallback() {
-    Answer stale = leg == null ? null : leg.receivers().fallback();
+    if (!(place instanceof Leg leg)) {
+      return null;
+    }
+    Answer stale = leg.receivers().fallback();
     if (stale != null) {
       return () -> deliver(stale);
     }
-    return leg != null && leg.redirect().motive() == Motive.PREFERRED && request.role() != Role.LAST
+    return leg.redirect().motive() == Motive.PREFERRED && request.role() != Role.LAST
         ? () -> runHere(true)
         : null;
   }
@@ -478,13 +477,13 @@ public final class RetryLoop {
     if (failure == Failure.REFUSED_ATTEMPT) {
       return OutageException.noLeader();
     }
-    return leg == null || failure == Failure.ERROR
-        ? requireNonNull(cause)
-        : leg.redirect().otherwise().orElseGet(leg.receivers()::unanswered);
+    return place instanceof Leg leg && failure != Failure.ERROR
+        ? leg.redirect().otherwise().orElseGet(leg.receivers()::unanswered)
+        : requireNonNull(cause);
   }
 
   private Throwable forSender(Failure failure, @Nullable Throwable cause) {
-    return leg == null || failure == Failure.REFUSED_ATTEMPT
+    return place == Local.HERE || failure == Failure.REFUSED_ATTEMPT
         ? requireNonNull(cause)
         : new ApiException(ErrorKind.NO_LEADER, "this server is not the leader");
   }

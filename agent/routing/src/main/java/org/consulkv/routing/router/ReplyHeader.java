@@ -15,7 +15,7 @@ import org.consulkv.server.engine.view.Provenance;
 /// @param index of a state that includes the answer
 /// @param isLeaderless whether the sender is a server of that datacenter that has lost its leader
 /// @param term the Raft term of the last entry that the sender has applied; 0 if the state is that
-///   of another datacenter, permits no retryable writes, or the sender runs release 2.1
+///   of another datacenter, or permits no retryable writes
 /// @param applied the Raft index of that entry, which may hold many commands; 0 if unknown. A
 ///   follower passes on the leader's answer to a write when it has applied that entry too
 public record ReplyHeader(

@@ -29,15 +29,36 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: guarded by its own monitor, because an action may end on a thread of the log.
 final class Ticket {
-  private @Nullable Permit permit;
-  private Ending ending = Ending.UNMEASURED;
-
-  private volatile boolean isAdmitted;
+  private volatile State state = NoPermit.NOT_ADMITTED;
   private volatile boolean hasHadEffect;
-  private boolean hasWaited;
-  private boolean isInGateway;
   private byte frontEndCalls;
   private OptionalLong sentNanos = OptionalLong.empty();
+
+  /// From `NOT_ADMITTED` to [Holding] to `RELEASED`. A long read then holds a second permit.
+  private sealed interface State {}
+
+  private enum NoPermit implements State {
+    NOT_ADMITTED,
+    RELEASED
+  }
+
+  /// Running it releases the permit.
+  private static final class Holding implements State, Runnable {
+    final Permit permit;
+    final boolean hasWaited;
+    boolean isInGateway = true;
+    Ending ending = Ending.UNMEASURED;
+
+    Holding(Permit permit, boolean hasWaited) {
+      this.permit = permit;
+      this.hasWaited = hasWaited;
+    }
+
+    @Override
+    public void run() {
+      permit.release(ending);
+    }
+  }
 
   /// Notes when the request has arrived at its first agent. Only the first call counts, and each
   /// returns its time.
@@ -49,7 +70,7 @@ final class Ticket {
   }
 
   boolean isAdmitted() {
-    return isAdmitted;
+    return state != NoPermit.NOT_ADMITTED;
   }
 
   boolean hasHadEffect() {
@@ -82,45 +103,36 @@ final class Ticket {
   /// A front end may run operations side by side. They share the first permit.
   private void hold(Permit granted, boolean afterWait) {
     synchronized (this) {
-      isAdmitted = true;
-      isInGateway = true;
-      if (permit == null) {
-        permit = granted;
-        hasWaited = afterWait;
+      if (!(state instanceof Holding first)) {
+        state = new Holding(granted, afterWait);
         return;
       }
+      first.isInGateway = true;
     }
     granted.release(Ending.UNMEASURED);
   }
 
   /// Notes that the gateway continues the request, and will call [#end].
   synchronized void resume() {
-    isInGateway = true;
+    if (state instanceof Holding held) {
+      held.isInGateway = true;
+    }
   }
 
   synchronized void beginFrontEnd() {
     frontEndCalls++;
-    isInGateway = false;
+    if (state instanceof Holding held) {
+      held.isInGateway = false;
+    }
   }
 
   void endFrontEnd(Executor executor) {
-    Release release;
-    synchronized (this) {
-      frontEndCalls--;
-      release = takeIfUnused();
-    }
-    start(release, executor);
+    release(takeAfterFrontEnd(), executor);
   }
 
   /// Notes that an operation has ended, or that the request has failed or is sent elsewhere.
   void end(Ending how, Executor executor) {
-    Release release;
-    synchronized (this) {
-      isInGateway = false;
-      ending = how;
-      release = takeIfUnused();
-    }
-    start(release, executor);
+    release(takeAfterGateway(how, false), executor);
   }
 
   /// As [#end], for a write whose command was applied. The next write may start at once, and need
@@ -131,45 +143,45 @@ final class Ticket {
 
   /// Gives up the permit although the request continues, before it enters another queue.
   void leave(Executor executor) {
-    Release release;
-    synchronized (this) {
-      release = take(Ending.SERVED);
+    release(takeAfterGateway(Ending.SERVED, true), executor);
+  }
+
+  private synchronized @Nullable Holding takeAfterFrontEnd() {
+    frontEndCalls--;
+    return state instanceof Holding held && !held.isInGateway
+        ? takeAfterGateway(held.ending, false)
+        : null;
+  }
+
+  /// Returns the permit to release, if any.
+  private synchronized @Nullable Holding takeAfterGateway(Ending how, boolean despiteFrontEnd) {
+    if (!(state instanceof Holding held)) {
+      return null;
     }
-    start(release, executor);
+    held.isInGateway = false;
+    held.ending = how;
+    if (frontEndCalls > 0 && !despiteFrontEnd) {
+      return null;
+    }
+    state = NoPermit.RELEASED;
+    return held;
   }
 
-  private @Nullable Release takeIfUnused() {
-    return isInGateway || frontEndCalls > 0 ? null : take(ending);
-  }
-
-  private @Nullable Release take(Ending how) {
-    Permit held = permit;
-    permit = null;
-    return held == null ? null : new Release(held, how, hasWaited);
-  }
-
-  private static void start(@Nullable Release release, Executor executor) {
-    if (release == null) {
+  private static void release(@Nullable Holding held, Executor executor) {
+    if (held == null) {
       return;
     }
     try {
       if (!(executor instanceof ScheduledExecutorService loop)) {
-        release.run();
-      } else if (release.isBacklog) {
+        held.run();
+      } else if (held.hasWaited) {
         // Netty would run executed tasks, and so the whole backlog, before it polls its sockets.
-        var _ = loop.schedule(AsyncErrors.reporting(release), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(AsyncErrors.reporting(held), 0, TimeUnit.NANOSECONDS);
       } else {
-        loop.execute(release);
+        loop.execute(held);
       }
     } catch (RejectedExecutionException _) {
-      release.run(); // the listener has stopped
-    }
-  }
-
-  private record Release(Permit permit, Ending how, boolean isBacklog) implements Runnable {
-    @Override
-    public void run() {
-      permit.release(how);
+      held.run(); // the listener has stopped
     }
   }
 }
