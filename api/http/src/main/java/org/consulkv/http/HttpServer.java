@@ -84,7 +84,6 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
-import org.consulkv.server.security.acl.PermissionChanges;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.consulkv.state.StateVersion;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -239,7 +238,7 @@ public final class HttpServer implements AutoCloseable {
     ReadHandler reading =
         new ReadHandler(
             () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
-            agent.server().map(server -> server.capability(PermissionChanges.class)),
+            agent.server().map(Server::tokens),
             agent.randomSource(),
             config.defaultWait(),
             config.maxWait(),

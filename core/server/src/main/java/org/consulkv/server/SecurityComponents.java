@@ -30,7 +30,8 @@ final class SecurityComponents {
     ClusterContext context = dependencies.context();
 
     resolver = new AclResolver(clock, config.acl(), context.observer());
-    tokens = new ServerTokens(resolver, engine.reads, dependencies.log()::leads);
+    var changes = PermissionChanges.start(store::snapshot, clock);
+    tokens = new ServerTokens(resolver, changes, engine.reads, dependencies.log()::leads);
     var replication = new Replication(config.datacenter(), context.primaryDatacenter());
     replicator =
         new AclReplicator(engine.writes, store::snapshot, replication, clock, timers, config.acl());
@@ -41,7 +42,6 @@ final class SecurityComponents {
     Capabilities capabilities = engine.capabilities;
     capabilities
         .provide(AclResolver.class, resolver)
-        .provide(PermissionChanges.class, PermissionChanges.start(store::snapshot, clock))
         .provide(Replication.class, replication)
         .provide(AclReplicator.class, replicator)
         .provide(BootstrapReservation.class, new BootstrapReservation());

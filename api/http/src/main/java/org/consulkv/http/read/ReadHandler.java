@@ -21,6 +21,7 @@ import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.gateway.Redirect;
+import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -30,7 +31,6 @@ import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.view.ResultSubject;
 import org.consulkv.server.engine.view.ViewRead;
-import org.consulkv.server.security.acl.PermissionChanges;
 import org.consulkv.state.Indexed;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class ReadHandler {
   private static final int COMPILED_BYTES = 16;
 
   private final Supplier<ReplicaStatus.Contact> contact;
-  private final Optional<PermissionChanges> permissions;
+  private final Optional<ServerTokens> permissions;
   private final WaitTimes times;
   private final Function<Duration, Optional<Duration>> serverLimit;
   private final Counter queries;
@@ -60,7 +60,7 @@ public final class ReadHandler {
   /// @param serverLimit the time after which servers end a query that requests a given wait
   public ReadHandler(
       Supplier<ReplicaStatus.Contact> contact,
-      Optional<PermissionChanges> permissions,
+      Optional<ServerTokens> permissions,
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,

@@ -12,6 +12,7 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.server.security.acl.AclResolver;
+import org.consulkv.server.security.acl.PermissionChanges;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves tokens with this server's state, which may be behind that of the leader. A degraded
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe.
 public final class ServerTokens implements TokenSource {
   private final AclResolver resolver;
+  private final PermissionChanges changes;
   private final ReadBarrier reads;
   private final BooleanSupplier leads;
   private volatile @Nullable OtherServers others;
@@ -38,8 +40,10 @@ public final class ServerTokens implements TokenSource {
     boolean areDown(String secret);
   }
 
-  public ServerTokens(AclResolver resolver, ReadBarrier reads, BooleanSupplier leads) {
+  public ServerTokens(
+      AclResolver resolver, PermissionChanges changes, ReadBarrier reads, BooleanSupplier leads) {
     this.resolver = resolver;
+    this.changes = changes;
     this.reads = reads;
     this.leads = leads;
   }
@@ -64,6 +68,11 @@ public final class ServerTokens implements TokenSource {
     }
     return resolver.resolve(
         resolver.isEnabled() ? reads.snapshot() : reads.uncheckedSnapshot(), secret);
+  }
+
+  /// As [PermissionChanges#haveChanged].
+  public boolean haveChanged(Caller caller, long index, Duration age) {
+    return changes.haveChanged(caller, index, age);
   }
 
   /// As [AclResolver#lifeLeft], for the token of a caller.
