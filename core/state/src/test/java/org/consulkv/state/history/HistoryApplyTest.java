@@ -242,11 +242,11 @@ class HistoryApplyTest {
     long target = gen.oneOf(List.copyOf(run.states.keySet()));
     long last = run.store.index();
     run.apply(
-        new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(target), false, 0, false));
+        new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(target), false, 0, true));
     assertThat(contents(run.expected(prefix, last + 1)))
         .isEqualTo(contents(run.expected(prefix, target)));
     run.apply(
-        new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(last), false, 0, false));
+        new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(last), false, 0, true));
     assertThat(contents(run.expected(ALL, last + 2))).isEqualTo(contents(run.expected(ALL, last)));
   }
 
