@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.telemetry.log.AgentLog;
 import org.consulkv.testkit.machine.Await;
@@ -69,7 +68,7 @@ class FailingCollectorTest {
     String address = "127.0.0.1:" + FreePort.next();
     try (var _ = AgentLog.start(LogConfig.DEFAULT, new PrintStream(out, true, UTF_8), time);
         var _ = metrics("statsite_address = \"" + address + "\"")) {
-      time.advance(Duration.ofMinutes(1));
+      Await.until(() -> out.toString(UTF_8).contains(address));
     }
 
     assertThat(out.toString(UTF_8))
