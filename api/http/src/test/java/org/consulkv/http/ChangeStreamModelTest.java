@@ -31,6 +31,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.store.CommandCodec;
@@ -80,6 +81,7 @@ class ChangeStreamModelTest {
     for (String name : List.of("s1", "s2")) {
       ServerConfig config = ServerConfig.of(name, name, "dc1", "127.0.0.1");
       Store store = new Store(CHANGE_LIMIT, Long.MAX_VALUE);
+      store.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(StateVersion.latest()))));
       servers.add(
           Server.start(log, store, new SystemClock(), timers, new SystemRandomSource(), config));
       network.add(name, "dc1", startAgent(name, Optional.of(servers.getLast())).rpc());
