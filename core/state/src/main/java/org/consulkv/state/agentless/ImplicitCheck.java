@@ -3,6 +3,7 @@ package org.consulkv.state.agentless;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
@@ -46,8 +47,12 @@ public final class ImplicitCheck {
       return Optional.empty();
     }
     String json =
-        "{\"TCP\":\"%s\",\"Interval\":\"%s\",\"Timeout\":\"%s\",\"Status\":\"passing\"}"
-            .formatted(target, INTERVAL, TIMEOUT);
+        String.format(
+            Locale.ROOT,
+            "{\"TCP\":\"%s\",\"Interval\":\"%s\",\"Timeout\":\"%s\",\"Status\":\"passing\"}",
+            target,
+            INTERVAL,
+            TIMEOUT);
     var own =
         new OwnCheck(
             OwnCheck.SERVERS, "tcp", target, Bytes.utf8(json), Duration.ZERO, Check.PASSING);
