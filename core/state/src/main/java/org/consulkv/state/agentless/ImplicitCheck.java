@@ -37,7 +37,7 @@ public final class ImplicitCheck {
   private ImplicitCheck() {}
 
   public static boolean hasId(String checkId) {
-    return checkId.regionMatches(true, 0, PREFIX, 0, PREFIX.length());
+    return FoldedName.fold(checkId).startsWith(PREFIX);
   }
 
   /// Returns a TCP check of the address and port; empty if the servers cannot probe those.
