@@ -55,7 +55,7 @@ public final class TokenRechecks<K> implements AutoCloseable {
     Duration step = Durations.divide(period, 4L * Math.max(1, tokens.size()));
     for (int i = 0; i < tokens.size(); i++) {
       K token = tokens.get(i);
-      router.timers().after(step.multipliedBy(i), () -> checkIfInReach(token));
+      router.timers().after(Durations.multiply(step, i), () -> checkIfInReach(token));
     }
   }
 

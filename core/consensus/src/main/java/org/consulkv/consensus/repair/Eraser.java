@@ -126,8 +126,7 @@ public final class Eraser implements AutoCloseable {
     }
     long startNanos = System.nanoTime();
     snapshots.rewrite().join();
-    Duration pause =
-        MIN_PAUSE.plus(Duration.ofNanos(System.nanoTime() - startNanos).multipliedBy(PAUSE_FACTOR));
+    Duration pause = MIN_PAUSE.plusNanos((System.nanoTime() - startNanos) * PAUSE_FACTOR);
     // The log keeps its entries while the members change, or Ratis restarts.
     if (lastSegmentUpTo(erasure.entry()).isEmpty()
         && directory.snapshots().newestFirst().stream()
