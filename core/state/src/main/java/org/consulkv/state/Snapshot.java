@@ -90,6 +90,11 @@ public final class Snapshot extends StateView {
     return version < StateVersion.OF_PREVIOUS_RELEASE;
   }
 
+  /// Whether an old release has stored this state, and no leader has raised its version yet.
+  public boolean isOfOldRelease() {
+    return awaitsVersion() && !isNew();
+  }
+
   /// Whether a secondary datacenter with this state has recorded which replicas are complete.
   public boolean hasReplicationMarkers() {
     return version >= StateVersion.REPLICATION_MARKERS;
