@@ -21,6 +21,9 @@ import org.consulkv.state.radix.WatchSet;
 public record AgentlessNode(long probeBytes, long index) {
   public static final String NAME = Node.AGENTLESS;
 
+  /// Starts the name that the leader gives a [#conflictingNode].
+  public static final String RENAMED = "agentless-renamed-";
+
   public static final Index<AgentlessNode, String> ID =
       Index.unique("id", _ -> NAME, Index::nameKey);
 

@@ -122,7 +122,7 @@ public final class Reconciler {
   }
 
   private CompletableFuture<Duration> reconcile(Round round) {
-    CompletableFuture<?> renamed = ReservedNodeRename.run(snapshots.get(), writes);
+    CompletableFuture<?> renamed = new ReservedNodeRename(snapshots, writes).run();
     return renamed
         .handle((_, _) -> true)
         .thenCompose(_ -> reconcileMembers(round))

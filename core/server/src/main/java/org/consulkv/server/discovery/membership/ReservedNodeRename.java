@@ -1,6 +1,5 @@
 package org.consulkv.server.discovery.membership;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,68 +15,86 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
+import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.txn.Rebinding;
+import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.limits.caller.CallerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Renames an ordinary node that was stored with the name of the [AgentlessNode], in a data
-/// directory or in a snapshot. It keeps its services and checks. As in any rename, its sessions
-/// end.
+/// directory or in a snapshot. It keeps its services and checks, and keys follow it. As in any
+/// rename, its sessions end.
 ///
 /// The old node is removed last, and the new name depends only on it, so a rename that was
 /// interrupted can be repeated.
-final class ReservedNodeRename {
+record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes) {
   private static final Logger LOG = LoggerFactory.getLogger(ReservedNodeRename.class);
 
-  private ReservedNodeRename() {}
-
   /// Does nothing if there is no such node.
-  static CompletableFuture<?> run(Snapshot state, CommandProposer writes) {
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+  CompletableFuture<Void> run() {
+    Snapshot state = snapshots.get();
     Node old = AgentlessNode.conflictingNode(state).orElse(null);
     if (old == null) {
-      return done;
+      return CompletableFuture.completedFuture(null);
     }
-    String name = "agentless-renamed-" + old.createIndex();
-    for (CatalogCommand step : steps(state, old, name)) {
-      done =
-          done.thenCompose(_ -> writes.proposeAsLeader(step))
-              .thenAccept(ReservedNodeRename::requireDone);
-    }
-    return done.thenRun(() ->
+    String name = AgentlessNode.RENAMED + old.createIndex();
+    // Taking the id removes the old node.
+    CatalogCommand removal =
+        old.id().isEmpty() ? new CatalogCommand.Deregister(old.name(), "", "") : register(old.withId(old.id(), name), Optional.empty(), List.of());
+    return copy(state, old.withId("", name))
+        .thenCompose(_ -> rebind(new Rebinding(AgentlessNode::hasName, name), Bytes.EMPTY))
+        .thenCompose(_ -> propose(removal))
+        .thenRun(() ->
         LOG.atWarn()
             .addKeyValue("node", old.name())
             .addKeyValue("new_name", name)
             .log("renamed a node, because its name is reserved for agentless instances"));
   }
 
-  private static List<CatalogCommand> steps(Snapshot state, Node old, String name) {
-    Node renamed = old.withId(old.id(), name);
-    // Taking the id removes the old node.
-    Node copy = old.withId("", name);
-    List<CatalogCommand> steps = new ArrayList<>();
-    for (Service service :
-        state.prefix(CatalogTables.SERVICE_ID, Index.nameKey(old.name()), WatchSet.NONE).toList()) {
-      steps.add(
-          new CatalogCommand.Register(
-              copy, false, Optional.of(service.toBuilder().node(name).build()), List.of()));
+  private CompletableFuture<Void> copy(Snapshot state, Node copy) {
+    Bytes old = Index.nameKey(AgentlessNode.NAME);
+    CompletableFuture<Void> done = propose(register(copy, Optional.empty(), List.of()));
+    for (Service service : state.prefix(CatalogTables.SERVICE_ID, old, WatchSet.NONE).toList()) {
+      Service moved = service.toBuilder().node(copy.name()).build();
+      done = done.thenCompose(_ -> propose(register(copy, Optional.of(moved), List.of())));
     }
-    for (Check check :
-        state.prefix(CatalogTables.CHECK_ID, Index.nameKey(old.name()), WatchSet.NONE).toList()) {
-      steps.add(
-          new CatalogCommand.Register(
-              copy, false, Optional.empty(), List.of(check.withId(name, check.id()))));
+    for (Check check : state.prefix(CatalogTables.CHECK_ID, old, WatchSet.NONE).toList()) {
+      Check moved = check.withId(copy.name(), check.id());
+      done = done.thenCompose(_ -> propose(register(copy, Optional.empty(), List.of(moved))));
     }
-    steps.add(new CatalogCommand.Register(renamed, false, Optional.empty(), List.of()));
-    if (old.id().isEmpty()) {
-      steps.add(new CatalogCommand.Deregister(old.name(), "", ""));
-    }
-    return steps;
+    return done;
   }
 
-  private static void requireDone(Outcome outcome) {
-    if (outcome instanceof Outcome.Failed failed) {
-      throw ApiException.refused(
-          "failed to rename the node " + AgentlessNode.NAME + ": " + failed.message());
+  private CompletableFuture<Void> rebind(Rebinding rebinding, Bytes from) {
+    Snapshot state = snapshots.get();
+    List<BoundKey> batch = rebinding.nextBatch(state, from);
+    if (batch.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
     }
+    return writes
+        .propose(rebinding.command(state, batch), CallerId.SYSTEM, CommandProposer.NO_AUTHOR, rebinding.probeGrants(batch))
+        .thenCompose(outcome ->
+            outcome instanceof TxnOutcome.Committed
+                ? rebind(rebinding, batch.getLast().key().encoded())
+                : CompletableFuture.failedFuture(failure("a key was written meanwhile")));
+  }
+
+  private static CatalogCommand register(Node node, Optional<Service> service, List<Check> checks) {
+    return new CatalogCommand.Register(node, false, service, checks);
+  }
+
+  private CompletableFuture<Void> propose(CatalogCommand step) {
+    return writes.proposeAsLeader(step).thenAccept(outcome -> {
+      if (outcome instanceof Outcome.Failed failed) {
+        throw failure(failed.message());
+      }
+    });
+  }
+
+  private static ApiException failure(String reason) {
+    return ApiException.refused("failed to rename the node " + AgentlessNode.NAME + ": " + reason);
   }
 }

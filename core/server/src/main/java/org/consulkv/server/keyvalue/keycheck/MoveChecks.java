@@ -1,8 +1,6 @@
 package org.consulkv.server.keyvalue.keycheck;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
@@ -15,30 +13,16 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.kv.Binding;
-import org.consulkv.state.kv.Binding.CheckRef;
-import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
-import org.consulkv.state.kv.KvApply;
-import org.consulkv.state.kv.ValueTargets;
-import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.txn.KvVerb;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.txn.Rebinding;
 import org.consulkv.state.txn.TxnOutcome;
 
-/// Makes keys follow a renamed agent: the checks that it probed under its former name, and the
-/// checks of its node that keys name. It binds those keys again. If another machine has taken the
-/// former name, the checks stay with that one.
-///
-/// No index has the nodes of named checks, so this reads all bindings, outside the event loop. That
-/// happens once for each rename.
+/// Makes keys [follow][Rebinding] a renamed agent. If another machine has taken the former name, the
+/// checks stay with that one. It reads all bindings once for each rename, outside the event loop.
 public record MoveChecks(String formerNode, String node) implements Action<Void> {
-  private static final int BATCH_KEYS = 32;
-
   @Override
   public void validate() {
     if (formerNode.isEmpty() || node.isEmpty() || FoldedName.same(formerNode, node)) {
@@ -69,7 +53,8 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
 
   /// @param from the encoded key at which to continue
   private CompletableFuture<Void> move(Context context, Bytes from) {
-    List<BoundKey> batch = nextBatch(context.store().snapshot(), from);
+    var rebinding = new Rebinding(this::isFormer, node);
+    List<BoundKey> batch = rebinding.nextBatch(context.store().snapshot(), from);
     if (batch.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -94,7 +79,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
     }
     return context
         .proposer()
-        .propose(rebind(state, batch), caller.id(), context.author(""), probeGrants(batch))
+        .propose(rebinding.command(state, batch), caller.id(), context.author(""), rebinding.probeGrants(batch))
         .thenComposeAsync(
             outcome -> {
               if (!(outcome instanceof TxnOutcome.Committed)) {
@@ -120,56 +105,9 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
         .isPresent();
   }
 
-  private List<BoundKey> nextBatch(Snapshot state, Bytes from) {
-    List<BoundKey> batch = new ArrayList<>();
-    TreeScan<BoundKey> rows = state.everything(BindingTables.ID, WatchSet.NONE);
-    rows.skipTo(from);
-    for (BoundKey row = rows.next(); row != null && batch.size() < BATCH_KEYS; row = rows.next()) {
-      // Binding these again would start an unauthorized probe.
-      boolean isStopped = row.isSuspended() || ValueTargets.isLiteral(row);
-      if (!isStopped && !moved(row.binding()).equals(row.binding())) {
-        batch.add(row);
-      }
-    }
-    return batch;
-  }
-
-  private Binding moved(Binding old) {
-    List<CheckRef> checks =
-        old.checks().stream()
-            .map(
-                ref -> isFormer(ref.node()) ? new CheckRef(node, ref.id(), ref.onlyService()) : ref)
-            .toList();
-    OwnCheck own = old.own();
-    if (own != null && own.dependsOnNode() && isFormer(own.node())) {
-      own = own.withNode(node);
-    }
-    return new Binding(checks, own, old.deleteAfter());
-  }
-
+  /// The leader may have renamed a node with the reserved name before its agent returned.
   private boolean isFormer(String name) {
-    return FoldedName.same(name, formerNode);
-  }
-
-  private TxnCommand rebind(Snapshot state, List<BoundKey> batch) {
-    List<TxnOp> ops = new ArrayList<>();
-    for (BoundKey row : batch) {
-      long index = KvApply.entry(state, row.key()).orElseThrow().modifyIndex();
-      ops.add(new TxnOp.KvOp(KvVerb.CHECK_INDEX, row.key(), Bytes.EMPTY, 0, index, ""));
-      ops.add(
-          new TxnOp.KvOp(KvVerb.BIND, row.key(), Bytes.EMPTY, 0, 0, "")
-              .withBinding(moved(row.binding())));
-    }
-    return new TxnCommand(ops);
-  }
-
-  /// A key that names a check of this node may have its value probed from anywhere. The caller
-  /// needs no permission for that probe, because neither it nor the value changes.
-  private List<Ownership> probeGrants(List<BoundKey> batch) {
-    return batch.stream()
-        .filter(ValueTargets::followsValue)
-        .map(row -> Ownership.ofProbes(Objects.requireNonNull(moved(row.binding()).own()).node()))
-        .distinct()
-        .toList();
+    return FoldedName.same(name, formerNode)
+        || (AgentlessNode.hasName(formerNode) && name.startsWith(AgentlessNode.RENAMED));
   }
 }

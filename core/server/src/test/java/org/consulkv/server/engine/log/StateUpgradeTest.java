@@ -60,6 +60,11 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.server.cluster.operator.Readiness;
+import org.consulkv.server.keyvalue.keycheck.MoveChecks;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
@@ -83,6 +88,7 @@ class StateUpgradeTest {
           List.of(
               new TxnOp.KvOp(
                   KvVerb.CHECK_UNLOCKED, Key.of("k"), Bytes.EMPTY, 0, 0, "", Duration.ZERO)));
+  private static final int BOUND_KEYS = 40;
   private static final int PREVIOUS = StateVersion.OF_PREVIOUS_RELEASE;
 
   private static final int LATEST = StateVersion.latest();
@@ -282,6 +288,7 @@ class StateUpgradeTest {
             0,
             0);
     apply(new CatalogCommand.Register(node, false, Optional.of(web), List.of(check)));
+    bindKeys(node.name());
     apply(new Command.RaiseVersion(version));
 
     startServer();
@@ -302,6 +309,36 @@ class StateUpgradeTest {
                 .first(CatalogTables.CHECK_ID, new NodeScopedId(name, "c"), WatchSet.NONE)
                 .map(Check::status))
         .contains("passing");
+    assertThat(state.rows(BindingTables.BINDINGS).toList())
+        .hasSize(BOUND_KEYS)
+        .allMatch(row -> row.binding().equals(bindingTo(name)));
+  }
+
+  @Test
+  void keysFollowTheAgentThatHadTheReservedNameToItsNewOne() {
+    var node = new Node(new UUID(1, 1).toString(), AgentlessNode.NAME, "10.0.0.7", "dc1", null, null, Locality.NONE, 0, 0);
+    apply(new CatalogCommand.Register(node, false, Optional.empty(), List.of()));
+    bindKeys(node.name());
+    Server server = startServer();
+
+    apply(new CatalogCommand.Register(node.withId(node.id(), "web"), false, Optional.empty(), List.of()));
+    assertThat(execute(server, new MoveChecks(node.name(), "web"))).succeedsWithin(Duration.ofSeconds(30));
+
+    assertThat(store.snapshot().rows(BindingTables.BINDINGS).toList())
+        .hasSize(BOUND_KEYS)
+        .allMatch(row -> row.binding().equals(bindingTo("web")));
+  }
+
+  private void bindKeys(String node) {
+    for (int i = 0; i < BOUND_KEYS; i++) {
+      apply(set("bound/" + i));
+      apply(new ExtendedKvCommand.Bind(Key.of("bound/" + i), bindingTo(node)));
+    }
+  }
+
+  private static Binding bindingTo(String node) {
+    var probe = new Binding.OwnCheck(node, "tcp", "db:80", Bytes.utf8("{}"), Duration.ZERO, "critical");
+    return new Binding(List.of(new Binding.CheckRef(node, "c")), probe, Duration.ofMinutes(1));
   }
 
   @Test
@@ -327,6 +364,9 @@ class StateUpgradeTest {
     log.lead(false);
 
     assertThatThrownBy(server.reads()::snapshot).isInstanceOf(UnusableStateException.class);
+    log.nameLeader("other");
+    assertThat(execute(server, new Readiness.Probe(false)))
+        .isCompletedWithValueMatching(it -> !it.ready() && it.description().contains("upgrade finalize"));
     apply(new Command.RaiseVersion(PREVIOUS));
     assertThat(server.reads().snapshot().version()).isEqualTo(PREVIOUS);
   }
