@@ -10,7 +10,7 @@ has_systemd() {
 }
 
 # Sends the signal with which the installed unit restarts the agent, and waits up to a minute for its exit. Does nothing if that is
-# SIGTERM, as before release 2.2.
+# SIGTERM.
 stop_as_for_restart() {
   # It reads the files, because systemd before 244 does not know this property.
   [ "$(systemctl cat consul.service | sed -n 's/^RestartKillSignal=//p' | tail -n 1)" = SIGSTKFLT ] || return 0

@@ -58,7 +58,7 @@ public final class KvHistory {
 
   /// Returns the names of the tokens that made the same [#changes], by [Change#index]. A name is
   /// stored with its change, so it outlives the token. The map is empty without `acl:read`, and
-  /// lacks changes without a token or from before release 2.1.
+  /// lacks changes that were stored without one.
   ///
   /// Blocks for up to the client's timeout. In an outage it throws, unless an agent can answer with
   /// [Consistency#STALE].

@@ -68,7 +68,7 @@ public record Instance(
 
   /// Whether a check is the maintenance mode of a restart for a change.
   public static boolean isRestart(JsonObject check) {
-    return isMaintenance(check) && check.text("Notes").equals(RestartReason.TEXT);
+    return isMaintenance(check) && RestartReason.matches(check.text("Notes"));
   }
 
   /// Whether a check stands for the maintenance mode of an instance or a node.

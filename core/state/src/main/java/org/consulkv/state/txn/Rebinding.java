@@ -44,8 +44,8 @@ public record Rebinding(Predicate<String> isFormer, String node) {
   private Binding moved(Binding old) {
     List<CheckRef> checks =
         old.checks().stream()
-            .map(
-                ref -> isFormer.test(ref.node()) ? new CheckRef(node, ref.id(), ref.onlyService()) : ref)
+            .map(ref ->
+                isFormer.test(ref.node()) ? new CheckRef(node, ref.id(), ref.onlyService()) : ref)
             .toList();
     OwnCheck own = old.own();
     if (own != null && own.dependsOnNode() && isFormer.test(own.node())) {

@@ -15,7 +15,7 @@ import { ANY_SERVER } from "./health.js";
 const NAMED_OUTAGES = 10;
 
 /**
- * Returns no outages if the servers run a release that does not report them.
+ * Returns no outages until the servers have answered.
  * @param {View} view
  * @param {string} [service] missing for all services and keys
  * @returns {OutageReport}

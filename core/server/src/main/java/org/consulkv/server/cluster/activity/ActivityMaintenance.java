@@ -36,7 +36,7 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// Threading: thread-safe; one round runs at a time, on any thread.
 public final class ActivityMaintenance {
-  /// Bounds the delay after an upgrade is finalized. Changes of the servers wake the task.
+  /// Changes of the servers wake the task.
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /// While a new cluster waits for its version.

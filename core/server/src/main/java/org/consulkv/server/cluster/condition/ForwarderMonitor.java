@@ -17,7 +17,7 @@ import org.consulkv.server.engine.peer.ServerClient;
 /// to the [ExpiryGuard] (ADR 0880). While something can expire, the leader asks each server for its
 /// report once a second:
 ///
-/// - An answer has the time that the server itself has missed. Release 2.1 reports none.
+/// - An answer has the time that the server itself has missed.
 /// - A call that stays open shows a server that is frozen, and may hold its clients' renewals. A
 ///   lost machine looks the same, so only the first [#MAX_SILENCE] after its last answer count.
 /// - A call that fails at once shows a server that is down. Its clients get errors at once too, and

@@ -28,7 +28,9 @@ public record Readiness(boolean ready, String description) {
   static final Readiness NOT_CURRENT =
       not("this server is behind the leader, or no majority confirms the leader");
   static final Readiness OLD_STATE =
-      not("the state version is below 4; if the leader runs release 2.2, run \"consul operator upgrade finalize\" there");
+      not(
+          "the state version is below 4; if the leader runs release 2.2, run \"consul operator"
+              + " upgrade finalize\" there");
   static final Readiness NO_TOKENS = not("the tokens of the new cluster do not exist yet");
 
   private static Readiness not(String reason) {

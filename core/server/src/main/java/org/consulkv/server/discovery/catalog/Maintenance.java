@@ -54,7 +54,7 @@ public final class Maintenance {
         service == null ? "" : service.id(),
         service == null ? "" : service.name(),
         service == null ? null : service.tags(),
-        service != null && reason.equals(RestartReason.TEXT) ? Check.RESTART : "maintenance",
+        service != null && RestartReason.matches(reason) ? Check.RESTART : "maintenance",
         "",
         "",
         0,

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// seen, and again after a restore. Only results that change something are logged.
 ///
 /// The opening of a presence request is such a change. The loss of the request before it may reach
-/// a later leader, which must know that it is superseded. While the state has an older version,
-/// only this leader knows. An opening that was delayed on its way here must not replace a newer
-/// one, so it is refused unless its agent has read a state with the latest opening. One that has
-/// waited in its agent is refused if another was opened within its age.
+/// a later leader, which must know that it is superseded. An opening that was delayed on its way
+/// here must not replace a newer one, so it is refused unless its agent has read a state with the
+/// latest opening. One that has waited in its agent is refused if another was opened within its
+/// age.
 ///
 /// A heartbeat only moves its deadline, which takes constant time. Each deadline also has a place
 /// in a queue, at a time that is not after it. A visit at that time has one of these results:

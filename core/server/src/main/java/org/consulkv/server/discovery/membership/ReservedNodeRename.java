@@ -3,6 +3,9 @@ package org.consulkv.server.discovery.membership;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.state.Index;
@@ -14,13 +17,10 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.radix.WatchSet;
-import java.util.function.Supplier;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.txn.Rebinding;
 import org.consulkv.state.txn.TxnOutcome;
-import org.consulkv.limits.caller.CallerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,15 +43,17 @@ record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes) 
     String name = AgentlessNode.RENAMED + old.createIndex();
     // Taking the id removes the old node.
     CatalogCommand removal =
-        old.id().isEmpty() ? new CatalogCommand.Deregister(old.name(), "", "") : register(old.withId(old.id(), name), Optional.empty(), List.of());
+        old.id().isEmpty()
+            ? new CatalogCommand.Deregister(old.name(), "", "")
+            : register(old.withId(old.id(), name), Optional.empty(), List.of());
     return copy(state, old.withId("", name))
         .thenCompose(_ -> rebind(new Rebinding(AgentlessNode::hasName, name), Bytes.EMPTY))
         .thenCompose(_ -> propose(removal))
         .thenRun(() ->
-        LOG.atWarn()
-            .addKeyValue("node", old.name())
-            .addKeyValue("new_name", name)
-            .log("renamed a node, because its name is reserved for agentless instances"));
+            LOG.atWarn()
+                .addKeyValue("node", old.name())
+                .addKeyValue("new_name", name)
+                .log("renamed a node, because its name is reserved for agentless instances"));
   }
 
   private CompletableFuture<Void> copy(Snapshot state, Node copy) {
@@ -75,7 +77,11 @@ record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes) 
       return CompletableFuture.completedFuture(null);
     }
     return writes
-        .propose(rebinding.command(state, batch), CallerId.SYSTEM, CommandProposer.NO_AUTHOR, rebinding.probeGrants(batch))
+        .propose(
+            rebinding.command(state, batch),
+            CallerId.SYSTEM,
+            CommandProposer.NO_AUTHOR,
+            rebinding.probeGrants(batch))
         .thenCompose(outcome ->
             outcome instanceof TxnOutcome.Committed
                 ? rebind(rebinding, batch.getLast().key().encoded())
@@ -87,11 +93,13 @@ record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes) 
   }
 
   private CompletableFuture<Void> propose(CatalogCommand step) {
-    return writes.proposeAsLeader(step).thenAccept(outcome -> {
-      if (outcome instanceof Outcome.Failed failed) {
-        throw failure(failed.message());
-      }
-    });
+    return writes
+        .proposeAsLeader(step)
+        .thenAccept(outcome -> {
+          if (outcome instanceof Outcome.Failed failed) {
+            throw failure(failed.message());
+          }
+        });
   }
 
   private static ApiException failure(String reason) {

@@ -6,8 +6,7 @@ import org.consulkv.base.text.Ascii;
 /// kinds to HTTP statuses, and decides whether the request may have had an effect.
 ///
 /// The names are an interface: agents send them to each other, and clients get their [#text]. The
-/// kinds from [#UNKNOWN_TOKEN] on are only [reported][ApiException#reportedKind] to clients,
-/// because release 2.1 would take them for [#REFUSED].
+/// kinds from [#UNKNOWN_TOKEN] on are only [reported][ApiException#reportedKind] to clients.
 public enum ErrorKind {
   /// The request is malformed.
   BAD_REQUEST,

@@ -264,8 +264,7 @@ public final class ReadBarrier implements ReplicaStatus {
   /// Whether the state has been loaded or fetched. A leader's state always counts, even if it is
   /// empty, as in a new cluster.
   private boolean hasState() {
-    return (log.health().startup().hasState() && !store.snapshot().isOfOldRelease())
-        || log.leads();
+    return (log.health().startup().hasState() && !store.snapshot().isOfOldRelease()) || log.leads();
   }
 
   @Override

@@ -12,16 +12,17 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.txn.Rebinding;
 import org.consulkv.state.txn.TxnOutcome;
 
-/// Makes keys [follow][Rebinding] a renamed agent. If another machine has taken the former name, the
-/// checks stay with that one. It reads all bindings once for each rename, outside the event loop.
+/// Makes keys [follow][Rebinding] a renamed agent. If another machine has taken the former name,
+/// the checks stay with that one. It reads all bindings once for each rename, outside the event
+/// loop.
 public record MoveChecks(String formerNode, String node) implements Action<Void> {
   @Override
   public void validate() {
@@ -79,7 +80,11 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
     }
     return context
         .proposer()
-        .propose(rebinding.command(state, batch), caller.id(), context.author(""), rebinding.probeGrants(batch))
+        .propose(
+            rebinding.command(state, batch),
+            caller.id(),
+            context.author(""),
+            rebinding.probeGrants(batch))
         .thenComposeAsync(
             outcome -> {
               if (!(outcome instanceof TxnOutcome.Committed)) {

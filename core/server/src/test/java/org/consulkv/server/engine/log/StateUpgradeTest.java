@@ -26,6 +26,7 @@ import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.cluster.operator.Readiness;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.cluster.upgrade.UpgradeOperations;
 import org.consulkv.server.cluster.upgrade.UpgradeOperations.Finalize;
@@ -47,6 +48,7 @@ import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.server.keyvalue.keycheck.MoveChecks;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -60,8 +62,6 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.server.cluster.operator.Readiness;
-import org.consulkv.server.keyvalue.keycheck.MoveChecks;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
@@ -316,13 +316,26 @@ class StateUpgradeTest {
 
   @Test
   void keysFollowTheAgentThatHadTheReservedNameToItsNewOne() {
-    var node = new Node(new UUID(1, 1).toString(), AgentlessNode.NAME, "10.0.0.7", "dc1", null, null, Locality.NONE, 0, 0);
+    var node =
+        new Node(
+            new UUID(1, 1).toString(),
+            AgentlessNode.NAME,
+            "10.0.0.7",
+            "dc1",
+            null,
+            null,
+            Locality.NONE,
+            0,
+            0);
     apply(new CatalogCommand.Register(node, false, Optional.empty(), List.of()));
     bindKeys(node.name());
     Server server = startServer();
 
-    apply(new CatalogCommand.Register(node.withId(node.id(), "web"), false, Optional.empty(), List.of()));
-    assertThat(execute(server, new MoveChecks(node.name(), "web"))).succeedsWithin(Duration.ofSeconds(30));
+    apply(
+        new CatalogCommand.Register(
+            node.withId(node.id(), "web"), false, Optional.empty(), List.of()));
+    assertThat(execute(server, new MoveChecks(node.name(), "web")))
+        .succeedsWithin(Duration.ofSeconds(30));
 
     assertThat(store.snapshot().rows(BindingTables.BINDINGS).toList())
         .hasSize(BOUND_KEYS)
@@ -337,7 +350,8 @@ class StateUpgradeTest {
   }
 
   private static Binding bindingTo(String node) {
-    var probe = new Binding.OwnCheck(node, "tcp", "db:80", Bytes.utf8("{}"), Duration.ZERO, "critical");
+    var probe =
+        new Binding.OwnCheck(node, "tcp", "db:80", Bytes.utf8("{}"), Duration.ZERO, "critical");
     return new Binding(List.of(new Binding.CheckRef(node, "c")), probe, Duration.ofMinutes(1));
   }
 
@@ -366,7 +380,8 @@ class StateUpgradeTest {
     assertThatThrownBy(server.reads()::snapshot).isInstanceOf(UnusableStateException.class);
     log.nameLeader("other");
     assertThat(execute(server, new Readiness.Probe(false)))
-        .isCompletedWithValueMatching(it -> !it.ready() && it.description().contains("upgrade finalize"));
+        .isCompletedWithValueMatching(
+            it -> !it.ready() && it.description().contains("upgrade finalize"));
     apply(new Command.RaiseVersion(PREVIOUS));
     assertThat(server.reads().snapshot().version()).isEqualTo(PREVIOUS);
   }
