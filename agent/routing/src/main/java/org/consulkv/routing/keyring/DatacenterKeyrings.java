@@ -16,7 +16,7 @@ import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.operation.CallWorkers;
-import org.consulkv.routing.retry.DirectCall;
+import org.consulkv.routing.retry.RawRequest;
 import org.consulkv.routing.router.AgentCalls;
 import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
@@ -98,7 +98,7 @@ public final class DatacenterKeyrings implements KeyringOperations {
 
   private CompletableFuture<KeyringReport> otherDatacenter(String other, KeyringRequest request) {
     // Repeating the call is harmless: installing an existing key has no effect.
-    return DirectCall.send(
+    return RawRequest.send(
             router,
             new Destination.Datacenter(other),
             true,

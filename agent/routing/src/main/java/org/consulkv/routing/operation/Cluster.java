@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// | a write | any server | here on the leader, otherwise the leader |
 /// | a query | any server | here, or another server while this one is degraded |
 ///
-/// A [RemoteOperation] declares the exceptions. `FencedWriter` orders the writes of an agent.
+/// A [RemoteOperation] declares the exceptions. `FencedWriter` orders the writes of an agent. HTTP
+/// requests are relayed whole instead, and share only objects such as [#positions] with this class.
 ///
 /// A server routes the operations that it receives in the same way, except that it refuses a query
 /// while it is degraded: the calling agent then tries the next server.
@@ -89,7 +90,6 @@ public final class Cluster {
 
   /// @param server empty on a client agent
   /// @param methods those that client agents may call
-
   public Cluster(
       Router router,
       Optional<Server> server,
@@ -194,9 +194,10 @@ public final class Cluster {
   }
 
   <R extends @Nullable Object> CompletableFuture<Reply<R>> call(
-      Operation operation, CallOptions options, Fence fence) {
+      Operation operation, CallOptions asked, Fence fence) {
     var result = new CompletableFuture<Reply<R>>();
-    String datacenter = isRemote(options) ? options.datacenter() : "";
+    String datacenter = router.isRemote(asked.datacenter()) ? asked.datacenter() : "";
+    CallOptions options = asked.in(datacenter);
     Timelines.Known before = timelines.known(datacenter);
     ReplyHeader seenBefore = positions.of(datacenter);
     CallOptions sent = options.query().blocks() ? options.after(before.process()) : options;
@@ -235,7 +236,7 @@ public final class Cluster {
       Timelines.Known before,
       ReplyHeader seenBefore,
       Provenance answer) {
-    String datacenter = isRemote(options) ? options.datacenter() : "";
+    String datacenter = options.datacenter();
     boolean isConfirmed = options.query().consistency() != Consistency.STALE;
     if (isConfirmed) {
       positions.correct(seenBefore, answer);
@@ -267,20 +268,16 @@ public final class Cluster {
     return declarations.values().stream().filter(it -> it.method().name().equals(method)).findAny();
   }
 
-  private boolean isRemote(CallOptions options) {
-    return !options.datacenter().isEmpty() && router.isRemote(options.datacenter());
-  }
-
   private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> start(
       RemoteOperation<O, R> declared,
       O operation,
       CallOptions options,
       Fence fence,
       CompletableFuture<?> result) {
-    boolean isRemote = isRemote(options);
-    boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote;
-    var origin = new Origin(RpcPeer.SELF, false, isServer, fence, 0, Deadline.NONE, result);
-    var call = new Call<>(declared, operation, isRemote ? options : options.in(""), origin, null);
+    boolean isRemote = router.isRemote(options.datacenter());
+    boolean asServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote;
+    var origin = new Origin(RpcPeer.SELF, false, asServer, fence, 0, Deadline.NONE, result);
+    var call = new Call<>(declared, operation, options, origin, null);
     if (isRemote || declared.has(Trait.RESOLVES_TOKEN)) {
       return RoutedOperation.start(parts, call, AuditTrail.NONE);
     }

@@ -53,7 +53,7 @@ final class OperationAdmission {
     RemoteOperation<O, ?> declared = call.declared();
     O operation = call.operation();
     RpcPeer peer = call.origin().peer();
-    if (call.origin().isServer()) {
+    if (call.origin().asServer()) {
       return next.apply(AuditTrail.NONE);
     }
     String method = declared.method().name();

@@ -142,7 +142,7 @@ final class OperationExecutor {
       operation = call.operation();
       options = call.options();
       origin = call.origin();
-      usesToken = !origin.isServer() && !declared.has(Trait.IGNORES_TOKEN);
+      usesToken = !origin.asServer() && !declared.has(Trait.IGNORES_TOKEN);
       envelope = envelope(call.attempt(), trail);
     }
 
@@ -151,7 +151,7 @@ final class OperationExecutor {
     private Envelope envelope(@Nullable WriteAttempt attempt, AuditTrail trail) {
       Executor worker = workers.of(origin.peer());
       Envelope plain =
-          origin.isServer()
+          origin.asServer()
               ? Envelope.of(Caller.SYSTEM, worker)
               : Envelope.of(options.token(), origin.peer(), worker)
                   .auditedBy(trail)

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The server's end of the wire for [Cluster]: decodes a frame into a [Call], and encodes its
 /// [Reply]. In between, the call passes the [OperationAdmission], and [RoutedOperation] takes it to
-/// an [OperationExecutor].
+/// an [OperationExecutor]. Relayed HTTP requests arrive at `ForwardedRequestHandler` instead.
 ///
 /// Threading: thread-safe.
 public final class OperationHandler {

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Where one call of a remote operation comes from.
 ///
-/// @param isForwarded whether a follower has sent it
-/// @param isServer whether a server runs it for its own agent, with all permissions
+/// @param isForwarded whether a server has sent it to what it takes for the leader
+/// @param asServer whether a server runs it for its own agent, with all permissions
 /// @param seenIndex see `Positions`; 0 for a call of this agent
 /// @param result what the caller waits for; a [RunningCall] if that is another agent
 record Origin(
     RpcPeer peer,
     boolean isForwarded,
-    boolean isServer,
+    boolean asServer,
     Fence fence,
     long seenIndex,
     Deadline deadline,

@@ -109,7 +109,7 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
     boolean isInquiry = attempt != null && attempt.isInquiry();
     if (executor == null || (call.origin().isSelf() && call.declared().has(Trait.RESOLVES_TOKEN))) {
       loop.redirected(Redirect.TO_SERVER);
-    } else if (isRemote()) {
+    } else if (parts.router().isRemote(call.options().datacenter())) {
       loop.redirected(Redirect.to(new Destination.Datacenter(call.options().datacenter())));
     } else if (needsLeader() && !isInquiry && !parts.router().leads()) {
       loop.redirected(Redirect.TO_LEADER);
@@ -140,11 +140,6 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
 
   private boolean needsLeader() {
     return call.operation().placement() == Placement.LEADER;
-  }
-
-  private boolean isRemote() {
-    String datacenter = call.options().datacenter();
-    return !datacenter.isEmpty() && parts.router().isRemote(datacenter);
   }
 
   @Override
@@ -200,7 +195,7 @@ final class RoutedOperation<O extends Operation, R extends @Nullable Object> imp
                 options,
                 call.declared().method().encodeRequest(call.operation()),
                 isToLeader,
-                origin.isServer(),
+                origin.asServer(),
                 origin.fence(),
                 Math.max(origin.seenIndex(), seenIndex),
                 Optional.ofNullable(hop.attempt()),

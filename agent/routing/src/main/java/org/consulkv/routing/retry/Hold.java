@@ -69,9 +69,8 @@ final class Hold {
   /// Pauses within the time that is left. The request keeps its place until [#leave], so that newer
   /// ones cannot take it between two pauses.
   ///
-  /// @param destination null for this agent
   /// @return fails if too many requests are waiting
-  CompletableFuture<Void> pause(@Nullable Destination destination, long nowNanos) {
+  CompletableFuture<Void> pause(Destination destination, long nowNanos) {
     if (release == null) {
       Account places = router.waitingPlaces(destination);
       CallerId caller = request.caller();

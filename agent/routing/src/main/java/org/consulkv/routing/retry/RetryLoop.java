@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.overload.AdmissionQueue;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes one request to an agent that can answer it. A _try_ is a pass through this agent's
 /// gateway, or one call to another agent. After each try that fails, the loop asks the
-/// [RetryPolicy], and does what that says. Nothing else repeats a request that has failed.
+/// [RetryPolicy], and does what that says.
 ///
 /// A front end starts the first try itself, and needs a loop only when that has [#failed] or was
 /// [#redirected].
@@ -72,7 +71,7 @@ public final class RetryLoop {
   private final Router router;
   private final Routable request;
   private final Hold hold;
-  private final Steps steps = new Steps();
+  private final CurrentStep step = new CurrentStep();
 
   private Place place = Local.HERE;
   private Effect effect = Known.NONE;
@@ -84,36 +83,15 @@ public final class RetryLoop {
   private boolean wasSent;
 
   /// Where the tries run. A redirect begins a [Leg], and [#runHere] ends it.
-  private sealed interface Place {
-    /// Null for this agent.
-    @Nullable Destination destination();
-
-    boolean has(Trait trait);
-  }
+  private sealed interface Place {}
 
   private enum Local implements Place {
-    HERE;
-
-    @Override
-    public @Nullable Destination destination() {
-      return null;
-    }
-
-    @Override
-    public boolean has(Trait trait) {
-      return false;
-    }
+    HERE
   }
 
   private record Leg(Redirect redirect, RoutedCall call, Receivers receivers) implements Place {
-    @Override
-    public Destination destination() {
+    Destination destination() {
       return redirect.destination();
-    }
-
-    @Override
-    public boolean has(Trait trait) {
-      return call.has(trait);
     }
   }
 
@@ -126,7 +104,7 @@ public final class RetryLoop {
 
   private record Lost(Throwable error) implements Effect {}
 
-  /// @param attempt that of the first try; null for an ordinary request
+  /// @param attempt that of the first try; null unless it is a retryable write
   public RetryLoop(Router router, Routable request, @Nullable WriteAttempt attempt) {
     this.router = router;
     this.request = request;
@@ -137,40 +115,44 @@ public final class RetryLoop {
   /// Continues after a try on this agent.
   public void failed(Throwable problem) {
     Throwable cause = AsyncErrors.cause(problem);
-    switch (cause) {
-      case ReplayedException outcome -> {
-        effect = Known.NONE;
-        fail(outcome);
-      }
-      default -> decide(failureHere(cause), cause);
+    if (cause instanceof ReplayedException) {
+      effect = Known.NONE;
+      fail(cause);
+    } else {
+      decide(failureHere(cause), cause);
     }
   }
 
   /// Ends the present or the next call or pause, and fails the request.
   public void interrupt(Throwable reason) {
-    steps.stop(new Steps.Interrupted(reason));
+    step.interrupt(reason);
   }
 
   /// As [#interrupt], for a caller that has left. It gets no error.
   public void cancel() {
-    steps.stop(Steps.Caller.CANCELLED);
+    step.cancel();
   }
 
   /// Reports to the receivers of the present call and of all later ones that the client has left.
   /// The request continues.
   public void abandon() {
-    steps.abandon();
+    step.abandon();
   }
 
-  private void decide(Failure failure, @Nullable Throwable cause) {
+  /// Continues a leg on which nothing has failed. The policy treats that like a wrong receiver.
+  private void seekReceiver(@Nullable Permit permit) {
+    decide(Failure.NOT_HERE, null, permit);
+  }
+
+  private void decide(Failure failure, Throwable cause) {
     decide(failure, cause, null);
   }
 
-  /// @param cause null if nothing has failed, and the leg only needs a receiver
+  /// @param cause null only for [#seekReceiver]
   /// @param permit for the first call, which takes it over
   private void decide(Failure failure, @Nullable Throwable cause, @Nullable Permit permit) {
     Kind kind = kind();
-    if (failure == Failure.LOST && effect == Known.NONE && !place.has(Trait.QUERY)) {
+    if (failure == Failure.LOST && effect == Known.NONE && !callHas(Trait.QUERY)) {
       effect = new Lost(requireNonNull(cause));
     }
     InetSocketAddress next = null;
@@ -207,9 +189,9 @@ public final class RetryLoop {
       case WAIT -> {
         if (cause instanceof AttemptRefusedException refusal) {
           attempt = router.attempts().after(refusal);
-          await(hold.pause(place.destination(), nowNanos), nowNanos, _ -> startOver());
+          pause(nowNanos, this::startOver);
         } else {
-          await(hold.pause(place.destination(), nowNanos), nowNanos, _ -> nextRound());
+          pause(nowNanos, this::nextRound);
         }
       }
       case ASK -> {
@@ -221,8 +203,7 @@ public final class RetryLoop {
       }
       case RETURN -> {
         hold.leave();
-        request.returnToSender(
-            effect instanceof Lost lost ? lost.error() : forSender(failure, cause));
+        request.returnToSender(lostOr(forSender(failure, cause)));
       }
       case FAIL -> fail(forClient(failure, cause));
     }
@@ -235,9 +216,10 @@ public final class RetryLoop {
       decide(Failure.REFUSED_ATTEMPT, new AttemptRefusedException(TermPosition.NONE));
       return;
     }
+    Leg way;
     try {
       RoutedCall call = request.callTo(destination);
-      place = new Leg(redirect, call, receivers(destination, call));
+      way = new Leg(redirect, call, receivers(destination, call));
       if (!wasSent && !(destination instanceof Destination.Leader)) {
         router.rateLimiter().admit();
       }
@@ -246,33 +228,34 @@ public final class RetryLoop {
       fail(refused);
       return;
     }
-    decideInTurn((Leg) place);
+    place = way;
+    seekReceiverInTurn(way);
   }
 
   /// Only the first call of a request needs a permit, so that no later one is refused here. The
   /// receiver is chosen after the wait, in which the leader may have changed.
-  private void decideInTurn(Leg way) {
+  private void seekReceiverInTurn(Leg way) {
     AdmissionQueue queue =
         wasSent || kind() == Kind.INQUIRY || !request.isOrdinary()
             ? null
             : router.forwarding().queueFor(way.destination(), way.call());
     if (queue == null) {
-      decide(Failure.NOT_HERE, null);
+      seekReceiver(null);
       return;
     }
     CallerId caller = request.caller();
     Permit permit = queue.tryAcquire(caller);
     if (permit != null) {
-      decide(Failure.NOT_HERE, null, permit);
+      seekReceiver(permit);
       return;
     }
     Deadline deadline = request.deadline();
     long bytes = Math.min(request.bodyBytes(), MemoryBudget.SMALL_BYTES);
     AsyncErrors.whenDone(
-        queue.acquire(caller, bytes, () -> isCancelled() || deadline.isOver(router.nanos())),
+        queue.acquire(caller, bytes, () -> step.isCancelled() || deadline.isOver(router.nanos())),
         (granted, refusal) -> {
           if (refusal == null) {
-            decide(Failure.NOT_HERE, null, granted);
+            seekReceiver(granted);
           } else {
             fail(AsyncErrors.cause(refusal));
           }
@@ -298,7 +281,7 @@ public final class RetryLoop {
         "a write is sent again although it may have had an effect");
     long nowNanos = router.nanos();
     Duration timeout = request.deadline().limit(call.timeout(), nowNanos);
-    var hop = new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, steps);
+    var hop = new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, step);
     wasSent = true;
     CompletableFuture<Answer> answer = AsyncErrors.attempt(() -> call.transport().send(hop));
     if (call.has(Trait.QUERY)) {
@@ -310,7 +293,18 @@ public final class RetryLoop {
     if (permit != null) {
       ForwardingQueues.releaseAfter(answer, permit);
     }
-    await(answer, nowNanos, it -> answered(way, it));
+    AsyncErrors.whenDone(
+        step.begin(answer),
+        (reply, failure) -> {
+          step.end();
+          if (failure == null) {
+            answered(way, reply);
+          } else if (step.isCancelled() || step.isInterruptedBy(failure)) {
+            stop(failure);
+          } else {
+            callFailed(way, AsyncErrors.cause(failure), nowNanos);
+          }
+        });
   }
 
   private void answered(Leg way, Answer answer) {
@@ -320,7 +314,7 @@ public final class RetryLoop {
     if (way.receivers().accepts(answer)) {
       deliver(answer);
     } else {
-      decide(Failure.NOT_HERE, null);
+      seekReceiver(null);
     }
   }
 
@@ -334,17 +328,16 @@ public final class RetryLoop {
     } catch (AttemptRefusedException refusal) {
       decide(Failure.REFUSED_ATTEMPT, refusal);
     } catch (RuntimeException reported) {
-      request.fail(effect instanceof Lost lost ? lost.error() : reported);
+      request.fail(lostOr(reported));
     }
   }
 
-  private void callFailed(Throwable cause, long sentNanos) {
+  private void callFailed(Leg way, Throwable cause, long sentNanos) {
     if (cause instanceof ApiException error) {
       decide(error.kind() == ErrorKind.UNKNOWN_OUTCOME ? Failure.LOST : Failure.ERROR, error);
       return;
     }
     RpcException failure = RpcErrors.ofCall(cause);
-    Leg way = (Leg) place;
     way.receivers().failed(failure);
     if (way.call().has(Trait.BLOCKS)) {
       hold.excuseWait(router.nanos() - sentNanos, way.call().timeout());
@@ -364,40 +357,39 @@ public final class RetryLoop {
     }
   }
 
-  private <T> void await(CompletableFuture<T> started, long startNanos, Consumer<T> then) {
-    steps.begin(started);
+  /// A request that runs here waits for a leader.
+  private void pause(long nowNanos, Runnable then) {
+    Destination awaited = place instanceof Leg leg ? leg.destination() : Destination.LEADER;
     AsyncErrors.whenDone(
-        started,
-        (value, failure) -> {
-          steps.end();
+        step.begin(hold.pause(awaited, nowNanos)),
+        (_, failure) -> {
+          step.end();
           if (failure == null) {
-            then.accept(value);
-          } else if (isCancelled()) {
-            hold.leave();
-          } else if (steps.state() instanceof Steps.Interrupted(Throwable reason)
-              && failure.equals(reason)) {
-            fail(failure);
+            then.run();
           } else {
-            callFailed(AsyncErrors.cause(failure), startNanos);
+            stop(failure);
           }
         });
   }
 
-  private boolean isCancelled() {
-    return steps.state() == Steps.Caller.CANCELLED;
+  private void stop(Throwable reason) {
+    if (step.isCancelled()) {
+      hold.leave();
+    } else {
+      fail(reason);
+    }
   }
 
   /// Begins another round after a pause. A server that may now answer tries that first.
   private void nextRound() {
-    Destination destination = place.destination();
     boolean mayAnswer =
-        destination == null
-            || (destination instanceof Destination.Leader && router.leads())
-            || (destination instanceof Destination.AnyServer && router.isServer());
+        !(place instanceof Leg leg)
+            || (leg.destination() instanceof Destination.Leader && router.leads())
+            || (leg.destination() instanceof Destination.AnyServer && router.isServer());
     if (mayAnswer) {
       runHere(false);
     } else {
-      decide(Failure.NOT_HERE, null);
+      seekReceiver(null);
     }
   }
 
@@ -405,7 +397,7 @@ public final class RetryLoop {
   private void startOver() {
     if (place instanceof Leg leg && !router.isServer()) {
       place = new Leg(leg.redirect(), leg.call(), receivers(leg.destination(), leg.call()));
-      decide(Failure.NOT_HERE, null);
+      seekReceiver(null);
     } else {
       runHere(false);
     }
@@ -422,7 +414,11 @@ public final class RetryLoop {
     if (place instanceof Leg leg && !(leg.destination() instanceof Destination.Leader)) {
       router.rateLimiter().countFailure();
     }
-    request.fail(effect instanceof Lost lost ? lost.error() : failure);
+    request.fail(lostOr(failure));
+  }
+
+  private Throwable lostOr(Throwable failure) {
+    return effect instanceof Lost lost ? lost.error() : failure;
   }
 
   private Failure failureHere(Throwable cause) {
@@ -443,11 +439,16 @@ public final class RetryLoop {
     if (attempt != null) {
       return attempt.isInquiry() ? Kind.INQUIRY : Kind.ATTEMPT;
     }
-    return place.has(Trait.QUERY) || place.has(Trait.IDEMPOTENT) ? Kind.REPEATABLE : Kind.WRITE;
+    return callHas(Trait.QUERY) || callHas(Trait.IDEMPOTENT) ? Kind.REPEATABLE : Kind.WRITE;
+  }
+
+  private boolean callHas(Trait trait) {
+    return place instanceof Leg leg && leg.call().has(trait);
   }
 
   private boolean isFirst() {
-    return place.destination() instanceof Destination.Datacenter || request.role() == Role.FIRST;
+    return (place instanceof Leg leg && leg.destination() instanceof Destination.Datacenter)
+        || request.role() == Role.FIRST;
   }
 
   /// Asks the receivers only if the answer can matter, because they take that for a try.

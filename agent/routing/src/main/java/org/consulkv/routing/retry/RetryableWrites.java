@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RetryableWrites {
   private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(1);
-  private static final CompletableFuture<@Nullable WriteAttempt> ORDINARY =
+  private static final CompletableFuture<@Nullable WriteAttempt> NO_ATTEMPT =
       CompletableFuture.completedFuture(null);
 
   private final Router router;
@@ -60,11 +60,11 @@ public final class RetryableWrites {
     router.onNewLeader(this::askNewLeader);
   }
 
-  /// Returns the first attempt for a write of this agent's own client; null for an ordinary
-  /// request. The future is complete unless a client agent has to ask a server, and never fails.
+  /// Returns the first attempt for a write of this agent's own client; null if it gets none. The
+  /// future is complete unless a client agent has to ask a server, and never fails.
   public CompletableFuture<@Nullable WriteAttempt> begin() {
     if (!permitsAttempts()) {
-      return ORDINARY;
+      return NO_ATTEMPT;
     }
     TermPosition position = server != null ? server.gateway().position() : attempts.recent();
     return position != null
@@ -85,7 +85,7 @@ public final class RetryableWrites {
   private synchronized CompletableFuture<TermPosition> ask() {
     if (asking.isDone()) {
       asking =
-          DirectCall.send(
+          RawRequest.send(
                   router,
                   Destination.ANY_SERVER,
                   false,

@@ -31,15 +31,15 @@ public interface Routable {
     return true;
   }
 
-  /// From when `rpc_hold_timeout` counts; asked at the first failure. That is the arrival of the
-  /// request, or now if it is a blocking query, which may have waited for minutes.
+  /// From when `rpc_hold_timeout` counts; asked at the first failure or redirect. That is the
+  /// arrival of the request, or now if it is a blocking query, which may have waited for minutes.
   long sinceNanos();
 
   default Deadline deadline() {
     return Deadline.NONE;
   }
 
-  /// Whether this agent may queue and refuse the request, instead of leaving that to the server.
+  /// Whether its priority is ordinary, so that this agent may queue and refuse it for the server.
   default boolean isOrdinary() {
     return false;
   }
@@ -54,7 +54,7 @@ public interface Routable {
 
   /// Passes the request to this agent's gateway again, and reports a failure to [RetryLoop#failed].
   ///
-  /// @param attempt null for an ordinary request
+  /// @param attempt null unless it is a retryable write
   /// @param readsHere whether a degraded server must answer reads itself
   void runHere(@Nullable WriteAttempt attempt, boolean readsHere);
 

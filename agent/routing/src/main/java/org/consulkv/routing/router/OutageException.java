@@ -6,7 +6,6 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.jspecify.annotations.Nullable;
 
 /// Fails a call because no server could answer it, and not because one has refused it.
-
 public sealed class OutageException extends ApiException {
   public OutageException(ErrorKind kind, String message, @Nullable Throwable cause) {
     super(kind, message);

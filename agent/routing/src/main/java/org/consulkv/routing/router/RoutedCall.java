@@ -41,7 +41,7 @@ public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transpor
   /// One call to another agent.
   ///
   /// @param timeout also the deadline for that agent
-  /// @param attempt null for an ordinary request
+  /// @param attempt null unless it is a retryable write
   /// @param isRepetition whether the request was sent before, so that a query may wait less
   /// @param onSent receives the future of the transport, through which the loop abandons the call
   public record Hop(

@@ -28,8 +28,8 @@ import org.consulkv.server.engine.log.LeaderWait;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent knows about the ways to the servers: which one leads, in which order to call them,
-/// and whether they are in reach. Each `RetryLoop` draws on it, and is woken by it.
+/// What all `RetryLoop`s of an agent share: which server leads, in which order to call them,
+/// whether they are in reach, and the limits and pauses of requests. It sends nothing itself.
 ///
 /// Threading: thread-safe.
 public final class Router implements AutoCloseable {
@@ -72,7 +72,7 @@ public final class Router implements AutoCloseable {
   private final AtomicLong writes = new AtomicLong();
   private volatile long unreachableUntilNanos;
 
-  private Scheduled nextRebalance;
+  private Scheduled nextShuffle;
   private boolean closed;
 
   /// @param rateLimiter counts and limits calls to any server
@@ -103,7 +103,7 @@ public final class Router implements AutoCloseable {
     waiting = Account.ofSlots(config.maxWaiting());
     forwarding = ForwardingQueues.of(MemoryPlan.PROCESS.openRequests(), clock, timers);
     indirectSelector = newSelector(config.datacenter());
-    nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
+    nextShuffle = timers.after(shufflePause(), this::shuffleServers);
   }
 
   /// False from a call that has reached no server of this datacenter until one that does, but for
@@ -180,7 +180,6 @@ public final class Router implements AutoCloseable {
   private void leaderReady() {
     Optional<InetSocketAddress> leader = leadership.leader();
     if (leader.isPresent() || leads()) {
-
       moveQueries(server -> !leader.equals(Optional.of(server)));
     }
     leaderWait.leaderReady();
@@ -240,7 +239,6 @@ public final class Router implements AutoCloseable {
         .min(Duration::compareTo);
   }
 
-  /// The current time.
   public long nanos() {
     return clock.nanos();
   }
@@ -295,8 +293,8 @@ public final class Router implements AutoCloseable {
     return new ServerSelector(() -> directory.servers(datacenter), config.agents(), randomSource);
   }
 
-  /// The places of the requests that wait for a destination; null stands for this agent.
-  public Account waitingPlaces(@Nullable Destination destination) {
+  /// The places of the requests that wait for a destination.
+  public Account waitingPlaces(Destination destination) {
     return destination instanceof Destination.Datacenter(String name)
         ? waitingForRemote.computeIfAbsent(name, _ -> Account.ofSlots(config.maxWaiting()))
         : waiting;
@@ -307,18 +305,17 @@ public final class Router implements AutoCloseable {
     return config.datacenter();
   }
 
-  /// Whether this is the name of another datacenter.
+  /// Whether this is the name of another datacenter; an empty one stands for this.
   public boolean isRemote(String datacenter) {
-    return !datacenter.equals(config.datacenter());
+    return !datacenter.isEmpty() && !datacenter.equals(config.datacenter());
   }
 
   /// Runs a step after a pause, which a new leader of this datacenter ends early. The pauses of
   /// client agents grow with each round and with the cluster, because thousands may be waiting. So
   /// do those of a server before its first leader, because each round takes time from its start.
   ///
-  /// @param destination null for this agent
   /// @param earlier the number of the request's earlier pauses
-  public void pause(@Nullable Destination destination, int earlier, Duration limit, Runnable step) {
+  public void pause(Destination destination, int earlier, Duration limit, Runnable step) {
     if (destination instanceof Destination.Datacenter) {
       Duration pause = randomSource.around(config.pause(earlier));
       timers.after(pause.compareTo(limit) < 0 ? pause : limit, step);
@@ -333,12 +330,12 @@ public final class Router implements AutoCloseable {
     indirectSelector.shuffle();
     synchronized (this) {
       if (!closed) {
-        nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
+        nextShuffle = timers.after(shufflePause(), this::shuffleServers);
       }
     }
   }
 
-  private Duration rebalancePause() {
+  private Duration shufflePause() {
     long minNanos = config.shuffleInterval().toNanos();
     return Duration.ofNanos(minNanos + randomSource.below(Math.max(1, minNanos / 2)));
   }
@@ -346,7 +343,7 @@ public final class Router implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    nextRebalance.cancel();
+    nextShuffle.cancel();
   }
 
   /// The leader that is known to this agent; it may be outdated.

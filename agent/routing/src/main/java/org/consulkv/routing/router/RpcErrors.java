@@ -17,7 +17,11 @@ public final class RpcErrors {
   /// Runs a handler. Its failures show the caller whether another server may be tried. The call
   /// counts as running until its work has ended, even if it is cancelled.
   public static RunningCall translate(Supplier<CompletableFuture<Bytes>> call) {
-    return translated(start(call), new RunningCall());
+    try {
+      return translated(call.get(), new RunningCall());
+    } catch (ApiException e) {
+      throw toRpcException(e);
+    }
   }
 
   /// Whether an operation has failed because the servers know no datacenter of that name.
@@ -39,14 +43,7 @@ public final class RpcErrors {
         : new RpcException(Reason.LOST, "the call failed: " + cause, cause);
   }
 
-  private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {
-    try {
-      return call.get();
-    } catch (ApiException e) {
-      throw toRpcException(e);
-    }
-  }
-
+  /// Completes `result` with the answer, or with its failure as [#translate] reports it.
   public static RunningCall translated(CompletableFuture<Bytes> answer, RunningCall result) {
     AsyncErrors.whenDone(
         answer,

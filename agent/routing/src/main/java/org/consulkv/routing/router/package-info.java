@@ -1,4 +1,4 @@
-/// The choice of servers, and what all calls between agents share: their frame, errors and limits.
+/// The choice of servers, and what all calls between agents share: reply headers, errors, limits.
 @NullMarked
 package org.consulkv.routing.router;
 

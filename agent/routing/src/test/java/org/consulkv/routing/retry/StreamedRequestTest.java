@@ -46,7 +46,7 @@ class StreamedRequestTest {
   }
 
   private CompletableFuture<InputStream> exchange(InputStream request) {
-    return DirectCall.stream(
+    return RawRequest.stream(
         cluster.router(1, 10),
         Routable.Role.FIRST,
         Destination.ANY_SERVER,

@@ -26,6 +26,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
@@ -506,7 +507,7 @@ class RouterTest {
     cluster.time.advance(Duration.ofSeconds(2));
 
     assertThat(other).isCompletedWithValue(FakeRequest.HERE);
-    assertThat(router.waitingPlaces(null).usedBytes()).isZero();
+    assertThat(router.waitingPlaces(Destination.LEADER).usedBytes()).isZero();
   }
 
   private static FakeCluster threeServers() {

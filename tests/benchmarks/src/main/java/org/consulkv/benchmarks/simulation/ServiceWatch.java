@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.operation.CallWorkers;
-import org.consulkv.routing.retry.DirectCall;
+import org.consulkv.routing.retry.RawRequest;
 import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -67,7 +67,7 @@ final class ServiceWatch {
   void query() {
     Bytes request = Bytes.owning(ByteBuffer.allocate(8).putLong(failed ? 0 : index).array());
     var _ =
-        DirectCall.send(router, Destination.ANY_SERVER, true, METHOD, request, MAX_WAIT)
+        RawRequest.send(router, Destination.ANY_SERVER, true, METHOD, request, MAX_WAIT)
             .whenComplete((response, _) -> {
               failed = response == null;
               if (response != null) {

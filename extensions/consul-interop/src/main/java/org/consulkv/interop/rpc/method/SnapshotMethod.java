@@ -22,7 +22,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.routing.operation.LengthPrefixed;
-import org.consulkv.routing.retry.DirectCall;
+import org.consulkv.routing.retry.RawRequest;
 import org.consulkv.routing.retry.StreamedRequest;
 import org.consulkv.server.cluster.operator.SnapshotArchive;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
@@ -217,7 +217,7 @@ final class SnapshotMethod implements Snapshots {
               ConsulCalls.SNAPSHOT.name(),
               request.restores() ? new SequenceInputStream(known, archive) : known);
       try (InputStream in =
-          DirectCall.stream(
+          RawRequest.stream(
                   methods.agent.router(),
                   CallForwarder.role(sent, request.restores(), methods.agent),
                   destination,

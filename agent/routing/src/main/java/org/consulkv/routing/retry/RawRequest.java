@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.routing.router.RoutedCall;
 import org.consulkv.routing.router.RoutedCall.Answer;
 import org.consulkv.routing.router.RoutedCall.Trait;
+import org.consulkv.routing.router.RoutedCall.Transport;
 import org.consulkv.routing.router.Router;
 import org.consulkv.server.engine.gateway.Destination;
 import org.consulkv.server.engine.gateway.Redirect;
@@ -21,30 +21,32 @@ import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.state.acl.Role;
 import org.jspecify.annotations.Nullable;
 
-/// A request that is no operation, and so never runs on this agent.
+/// Bytes or a stream for a method of the servers, as the front end of a [RetryLoop]. It is no
+/// operation, and so never runs on this agent.
 ///
 /// Threading: as its [RetryLoop].
-public final class DirectCall<R> implements Routable {
-  private final CompletableFuture<R> result = new CompletableFuture<>();
+public final class RawRequest implements Routable {
   private final RetryLoop loop;
   private final long startNanos;
   private final Role role;
   private final boolean holds;
   private final Destination destination;
   private final RoutedCall call;
+  private final CompletableFuture<?> result;
 
-  /// @param send makes one call, and gets the function that turns its result into an answer
-  private DirectCall(
+  private RawRequest(
       Router router,
       Role role,
       boolean holds,
       Destination destination,
-      Function<Function<R, Answer>, RoutedCall> send) {
+      RoutedCall call,
+      CompletableFuture<?> result) {
     startNanos = router.nanos();
     this.role = role;
     this.holds = holds;
     this.destination = destination;
-    call = send.apply(value -> new Answer(false, false, () -> result.complete(value)));
+    this.call = call;
+    this.result = result;
     loop = new RetryLoop(router, this, null);
   }
 
@@ -58,11 +60,11 @@ public final class DirectCall<R> implements Routable {
       String method,
       Bytes request,
       Duration timeout) {
-    Function<Function<Bytes, Answer>, RoutedCall> send =
-        answer ->
-            new RoutedCall(
-                Set.of(Trait.IDEMPOTENT), timeout, hop -> hop.call(method, request, answer));
-    return new DirectCall<>(router, Role.FIRST, holds, destination, send).start();
+    var result = new CompletableFuture<Bytes>();
+    Transport transport = hop -> hop.call(method, request, reply -> answer(result, reply));
+    var call = new RoutedCall(Set.of(Trait.IDEMPOTENT), timeout, transport);
+    new RawRequest(router, Role.FIRST, holds, destination, call, result).runHere(null, false);
+    return result;
   }
 
   /// Sends a request of any length, and completes with the stream of the response.
@@ -74,18 +76,15 @@ public final class DirectCall<R> implements Routable {
       Destination destination,
       StreamedRequest request,
       Executor mayBlock) {
-    Function<Function<InputStream, Answer>, RoutedCall> send =
-        answer ->
-            new RoutedCall(
-                Set.of(),
-                RpcClient.HELD,
-                hop -> supplyAsync(() -> request.exchange(hop), mayBlock).thenApply(answer));
-    return new DirectCall<>(router, role, true, destination, send).start();
+    var result = new CompletableFuture<InputStream>();
+    Transport transport = hop -> supplyAsync(() -> answer(result, request.exchange(hop)), mayBlock);
+    var call = new RoutedCall(Set.of(), RpcClient.HELD, transport);
+    new RawRequest(router, role, true, destination, call, result).runHere(null, false);
+    return result;
   }
 
-  private CompletableFuture<R> start() {
-    loop.redirected(Redirect.to(destination));
-    return result;
+  private static <R> Answer answer(CompletableFuture<R> result, R reply) {
+    return new Answer(false, false, () -> result.complete(reply));
   }
 
   @Override
