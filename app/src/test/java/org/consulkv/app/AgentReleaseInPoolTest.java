@@ -78,7 +78,7 @@ class AgentReleaseInPoolTest {
   private static boolean getsTemplates(TestAgent server, String ip) {
     String request = "{'TokenIDType':'secret','TokenID':'" + SECRET + "'}";
     JsonNode token =
-        new RpcPeer(ip + ":4711", "", "")
+        new RpcPeer(ip + ":4711", "", "", false, "")
             .calls(() -> new ConsulCaller(server).call("ACL.TokenRead", request))
             .path("Token");
     assertThat(token.has("AccessorID")).isTrue();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ProcessTier
 class ForwardedConsulCallsTest {
   private static final String ROOT = "5e1f0c52-7d0a-4b8e-9c36-2a4d6f8b0e13";
-  private static final RpcPeer AGENT = new RpcPeer("10.0.0.7:4711", "", "");
+  private static final RpcPeer AGENT = new RpcPeer("10.0.0.7:4711", "", "", false, "");
 
   private Path folder;
   private TestAgent leader;

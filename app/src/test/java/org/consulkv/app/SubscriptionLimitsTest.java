@@ -57,7 +57,7 @@ class SubscriptionLimitsTest {
   private static final long MEMORY_BYTES = MAX_STREAMS * 2048L * 8 / 7 * 16 / 15 + 1024;
 
   private static final Duration MAX_LEADERLESS = Duration.ofSeconds(1);
-  private static final RpcPeer PEER = new RpcPeer("127.0.0.1:1", "", "");
+  private static final RpcPeer PEER = new RpcPeer("127.0.0.1:1", "", "", false, "");
   private static final byte[] WEB = request("web", "").toByteArray();
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

@@ -19,6 +19,7 @@ import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Zone;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
@@ -255,7 +256,8 @@ public final class TestCatalog {
           .gateway()
           .read(
               Envelope.of(
-                  Caller.of(() -> ResolvedToken.of(caller), AuditTrail.NONE), Runnable::run),
+                  Caller.of(() -> ResolvedToken.of(caller), AuditTrail.NONE, CallerId.SYSTEM),
+                  Runnable::run),
               new CatalogLookup<>(catalog ->
                   new Lookup(Zone.of(config), queries, SERIAL).answer(catalog, question)),
               QueryOptions.STALE)

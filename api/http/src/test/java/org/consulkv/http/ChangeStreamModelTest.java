@@ -80,7 +80,7 @@ class ChangeStreamModelTest {
     log.follow(Duration.ZERO);
     for (String name : List.of("s1", "s2")) {
       ServerConfig config = ServerConfig.of(name, name, "dc1", "127.0.0.1");
-      Store store = new Store(CHANGE_LIMIT, Long.MAX_VALUE);
+      Store store = new Store(CHANGE_LIMIT, Long.MAX_VALUE, Runnable::run);
       store.apply(List.of(CommandCodec.encode(new Command.RaiseVersion(StateVersion.latest()))));
       servers.add(
           Server.start(log, store, new SystemClock(), timers, new SystemRandomSource(), config));

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -84,7 +83,7 @@ public final class RatisLog<R> implements DurableLog<R> {
   private final LeadershipNotifier leadership;
   private final ExecutorService leadershipThread = ThreadPool.of("raft-leadership", 1);
 
-  private RatisLog(
+  RatisLog(
       RatisLogConfig config,
       StateMachine<R> machine,
       Consumer<? super Throwable> fatal,
@@ -172,29 +171,7 @@ public final class RatisLog<R> implements DurableLog<R> {
     return log;
   }
 
-  /// As [#start], for a server that knows the addresses of others only from the configuration in
-  /// its log. Waits until it is [#opened], and throws the error of that.
-  public static <R> RatisLog<R> open(
-      RatisLogConfig config, StateMachine<R> machine, Consumer<? super Throwable> fatal)
-      throws IOException {
-    return start(
-            config, machine, fatal, _ -> Optional.empty(), new RpcMethods(), RaftPeerFilter.NONE)
-        .awaitOpened();
-  }
-
-  static <R> RatisLog<R> open(
-      RatisLogConfig config,
-      StateMachine<R> machine,
-      Consumer<? super Throwable> fatal,
-      RaftRpc rpc,
-      DiskSpaceGuard disk)
-      throws IOException {
-    var log = new RatisLog<>(config, machine, fatal, rpc, disk);
-    log.load();
-    return log.awaitOpened();
-  }
-
-  private void load() {
+  void load() {
     try {
       supervisor.start();
       health.start();
@@ -202,19 +179,6 @@ public final class RatisLog<R> implements DurableLog<R> {
       opened.complete(null);
     } catch (IOException | RuntimeException | Error e) {
       opened.completeExceptionally(e);
-    }
-  }
-
-  private RatisLog<R> awaitOpened() throws IOException {
-    try {
-      opened.join();
-      return this;
-    } catch (CompletionException failed) {
-      close();
-      if (failed.getCause() instanceof IOException known) {
-        throw known;
-      }
-      throw failed;
     }
   }
 

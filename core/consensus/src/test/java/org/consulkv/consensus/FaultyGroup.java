@@ -124,7 +124,7 @@ final class FaultyGroup implements AutoCloseable {
             new SlowDisk(id));
     var state = new RecordingStateMachine();
     var space = new DiskSpaceGuard(files, () -> Long.MAX_VALUE);
-    RatisLog<Long> log = RatisLog.open(config, state, this::violated, network.connect(id), space);
+    RatisLog<Long> log = OpenedLog.open(config, state, this::violated, network.connect(id), space);
     running.put(id, new Server(id, log, state));
   }
 

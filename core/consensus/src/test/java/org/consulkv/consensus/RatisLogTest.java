@@ -193,7 +193,7 @@ class RatisLogTest {
     try (var taken = new ServerSocket(0)) {
       RatisLogConfig config =
           TestLogConfig.singleServer("n2", taken.getLocalPort(), directory.resolve("n2"));
-      assertThatThrownBy(() -> RatisLog.open(config, new RecordingStateMachine(), broken -> {}))
+      assertThatThrownBy(() -> OpenedLog.open(config, new RecordingStateMachine(), broken -> {}))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("cannot listen on")
           .hasMessageContaining(":" + taken.getLocalPort());
@@ -213,7 +213,7 @@ class RatisLogTest {
                 new Peer("n3", "127.0.0.1:" + FreePort.next(), true),
                 new Peer("n4", "127.0.0.1:" + FreePort.next(), true)),
             5);
-    try (var one = RatisLog.open(config, new RecordingStateMachine(), broken -> {})) {
+    try (var one = OpenedLog.open(config, new RecordingStateMachine(), broken -> {})) {
       assertThat(RestartableLog.reasonOf(one.readBarrier())).isEqualTo(Reason.NO_LEADER);
       assertThat(RestartableLog.reasonOf(one.propose(Bytes.utf8("x")))).isEqualTo(Reason.NO_LEADER);
     }

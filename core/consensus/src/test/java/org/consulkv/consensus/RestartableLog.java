@@ -76,7 +76,7 @@ public final class RestartableLog implements AutoCloseable {
   public RestartableLog open() throws IOException {
     stateMachine = new RecordingStateMachine();
     RaftRpc rpc = RaftRpc.open(config, addressBook, new RpcMethods(), peerFilter);
-    log = RatisLog.open(config, stateMachine, fatal::complete, rpc, disk);
+    log = OpenedLog.open(config, stateMachine, fatal::complete, rpc, disk);
     return this;
   }
 

@@ -147,7 +147,7 @@ final class ScriptedGroup implements AutoCloseable {
               RaftPeerFilter.NONE,
               RaftObserver.NONE);
       log =
-          RatisLog.open(
+          OpenedLog.open(
               TestLogConfig.withObserver(config, this),
               state,
               failure -> {

@@ -63,29 +63,20 @@ public record LogStatus(
 
   /// The same status with other members and another time since the last contact.
   public LogStatus withPeers(List<Peer> changed, Duration lastContact) {
-    return new LogStatus(
-        id,
-        role,
-        leader,
-        changed,
-        peersIndex,
-        term,
-        lastLogIndex,
-        lastLogTerm,
-        commitIndex,
-        appliedIndex,
-        snapshotIndex,
-        snapshotTerm,
-        pendingApply,
-        lastContact);
+    return copy(role, leader, changed, lastContact);
   }
 
   /// The same status for a server that follows this leader, or none.
   public LogStatus following(Optional<String> other) {
+    return copy(role == Role.LISTENER ? role : Role.FOLLOWER, other, peers, lastContact);
+  }
+
+  private LogStatus copy(
+      Role role, Optional<String> leader, List<Peer> peers, Duration lastContact) {
     return new LogStatus(
         id,
-        role == Role.LISTENER ? role : Role.FOLLOWER,
-        other,
+        role,
+        leader,
         peers,
         peersIndex,
         term,

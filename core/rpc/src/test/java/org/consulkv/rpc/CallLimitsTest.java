@@ -59,7 +59,11 @@ class CallLimitsTest {
         new CallDecoder(1 << 26, method -> methods.maxRequestBytes(CallerRole.AGENT, method)),
         new CallFrameCodec(),
         new ServerCallHandler(
-            methods, RpcLimits.DEFAULT, CallerRole.AGENT, new RpcPeer(address, "", ""), shared));
+            methods,
+            RpcLimits.DEFAULT,
+            CallerRole.AGENT,
+            new RpcPeer(address, "", "", false, ""),
+            shared));
   }
 
   /// Sends a request in pieces, and returns what the server has answered since the last call.

@@ -231,7 +231,8 @@ public final class Server implements AutoCloseable {
         caller == null
             ? 0
             : security.tokens.lifeLeft(caller).map(left -> Math.max(1, left.toMillis())).orElse(0L),
-        engine.reads.contact());
+        engine.reads.contact(),
+        0);
   }
 
   /// The recent requests of each caller.

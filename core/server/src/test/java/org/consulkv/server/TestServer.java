@@ -67,6 +67,7 @@ public final class TestServer {
 
   /// The same with a heap of its own.
   public TestServer(ClusterMembers pool, Heap heap) {
+    var system = ProcessResources.system();
     var config =
         ServerConfig.of("node1", "6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11", "dc1", "127.0.0.1");
     server =
@@ -76,7 +77,13 @@ public final class TestServer {
             time,
             time,
             new SeededRandomSource(1),
-            ProcessResources.system().withHeap(heap),
+            new ProcessResources(
+                system.blocking(),
+                system.pools(),
+                system.memory(),
+                system.input(),
+                heap,
+                system.expiry()),
             config,
             ClusterContext.of(pool));
     log.lead(true);

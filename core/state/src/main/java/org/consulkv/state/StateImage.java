@@ -109,10 +109,6 @@ public final class StateImage {
     return (TableEdit<T>) tables.get(table.number());
   }
 
-  public static void write(Snapshot snapshot, OutputStream target) throws IOException {
-    write(snapshot, 0, target);
-  }
-
   public static void write(Snapshot snapshot, long purgeIndex, OutputStream target)
       throws IOException {
     var writer =

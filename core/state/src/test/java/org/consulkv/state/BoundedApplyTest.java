@@ -138,7 +138,7 @@ class BoundedApplyTest {
   void refusesToDecodeRowsThatAreTooLargeForTheHeap() throws IOException {
     driver.register("n", tagged(1_000_000));
     var image = new ByteArrayOutputStream();
-    StateImage.write(driver.store.snapshot(), image);
+    StateImage.write(driver.store.snapshot(), 0, image);
     assertThat(restoreBytes(image, 1 << 30)).isPositive();
     assertThatThrownBy(() -> restoreBytes(image, 256 << 20)).hasMessageStartingWith("a row of");
     assertThatThrownBy(() -> restoreBytes(image, 16 << 20)).hasMessageStartingWith("a block of");

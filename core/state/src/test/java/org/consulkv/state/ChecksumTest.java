@@ -52,7 +52,7 @@ class ChecksumTest {
     driver.put("a", "1");
     Bytes backup = Bytes.owning(driver.image());
     driver.put("a", "2");
-    driver.apply(new Begin(7), new Chunk(7, 0, backup), new Commit(7, 1));
+    driver.apply(new Begin(7), new Chunk(7, 0, backup), new Commit(7, 1, null));
     driver.put("b", "3");
     TestStore copy = new TestStore();
     copy.restore(driver.image());
@@ -73,7 +73,7 @@ class ChecksumTest {
   }
 
   private static List<Command[]> different() {
-    Command alice = new SessionCommand.Create(KvGen.session(ALICE, Behavior.RELEASE));
+    Command alice = new SessionCommand.Create(KvGen.session(ALICE, Behavior.RELEASE), "");
     return List.of(
         new Command[] {set("a", "1"), set("b", "2")},
         new Command[] {set("a", "2"), set("b", "1")},

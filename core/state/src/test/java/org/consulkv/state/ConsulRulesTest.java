@@ -101,7 +101,8 @@ class ConsulRulesTest {
                 List.of(),
                 null,
                 0,
-                0)));
+                0),
+            ""));
   }
 
   @Test

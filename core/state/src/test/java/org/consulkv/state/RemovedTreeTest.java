@@ -44,7 +44,7 @@ class RemovedTreeTest {
     target.apply(
         IntStream.range(0, keys)
             .mapToObj(i -> new KvCommand.Set(Key.of(prefix + i), Bytes.utf8("v"), 0))
-            .map(set -> new ExtendedKvCommand.Write(set, ttl))
+            .map(set -> new ExtendedKvCommand.Write(set, ttl, null))
             .toArray(Command[]::new));
   }
 

@@ -120,7 +120,8 @@ public final class TestStore {
                 List.of(),
                 null,
                 0,
-                0)));
+                0),
+            ""));
   }
 
   public static SessionId id(String session) {

@@ -108,7 +108,8 @@ final class Invalidation {
             Math.max(known.purgeIndex(), reply.purgeIndex()),
             0,
             0,
-            reply.contact());
+            reply.contact(),
+            0);
   }
 
   /// Returns empty if the reply shows nothing new about its token. A token that this datacenter

@@ -55,7 +55,8 @@ record ViewCopy<E>(
             sent.purgeIndex(),
             sent.permissions(),
             sent.expiresInMillis() == 0 ? 0 : Math.max(1, sent.expiresInMillis() - passedMillis),
-            new ReplicaStatus.Contact(false, age(nowNanos)));
+            new ReplicaStatus.Contact(false, age(nowNanos)),
+            0);
     return new Reply<>(view, view.index(), view.head().hidesRows(), now, 0);
   }
 

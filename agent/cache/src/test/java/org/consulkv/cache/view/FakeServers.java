@@ -140,14 +140,14 @@ public final class FakeServers implements RpcClient, ServerDirectory {
   void restore(Snapshot earlier) {
     var image = new ByteArrayOutputStream();
     try {
-      StateImage.write(earlier, image);
+      StateImage.write(earlier, 0, image);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     long upload = log.size();
     commit(new RestoreCommand.Begin(upload));
     commit(new RestoreCommand.Chunk(upload, 0, Bytes.owning(image.toByteArray())));
-    commit(new RestoreCommand.Commit(upload, 1));
+    commit(new RestoreCommand.Commit(upload, 1, null));
   }
 
   /// A call of a prepared query to a datacenter that does not answer.

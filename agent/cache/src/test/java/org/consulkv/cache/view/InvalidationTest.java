@@ -147,8 +147,8 @@ class InvalidationTest {
   void aTokenThatThisDatacenterHasDeletedLosesItsViewsOfOthers() {
     Bytes token = Bytes.utf8("hash");
     var contact = new ReplicaStatus.Contact(true, Duration.ZERO);
-    var revoked = new Provenance(1, 0, 10, 0, 0, 0, 0, contact);
-    var sent = new Provenance(2, 0, 99, 0, 0, 7, 0, contact);
+    var revoked = new Provenance(1, 0, 10, 0, 0, 0, 0, contact, 0);
+    var sent = new Provenance(2, 0, 99, 0, 0, 7, 0, contact, 0);
     var remote = new Views.Key(WEB, "dc2", token);
 
     Invalidation.Test here = new Invalidation().ofToken("", token, revoked, true).orElseThrow();
@@ -356,6 +356,7 @@ class InvalidationTest {
         0,
         0,
         0,
-        new ReplicaStatus.Contact(hasLeader, Duration.ZERO));
+        new ReplicaStatus.Contact(hasLeader, Duration.ZERO),
+        0);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.engine.error.ApiException;
@@ -151,7 +152,10 @@ class RegistrationsTest {
                 + "\",\"ServiceID\":\""
                 + service
                 + "\",\"TTL\":\"1h\"}");
-    return Caller.of(() -> ResolvedToken.of(Authorizer.of(List.of(rules), false)), AuditTrail.NONE)
+    return Caller.of(
+            () -> ResolvedToken.of(Authorizer.of(List.of(rules), false)),
+            AuditTrail.NONE,
+            CallerId.SYSTEM)
         .has(new LocalPermissions(agent.state).toRegister(check));
   }
 

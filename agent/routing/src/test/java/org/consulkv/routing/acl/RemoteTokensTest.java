@@ -40,7 +40,7 @@ class RemoteTokensTest {
       String access, Duration expiresIn) {
     var rules = List.copyOf(RuleParser.parse("operator = \"" + access + "\""));
     var provenance =
-        new Provenance(1, 1, 1, 0, 0, 1, expiresIn.toMillis(), ReplicaStatus.Contact.NONE);
+        new Provenance(1, 1, 1, 0, 0, 1, expiresIn.toMillis(), ReplicaStatus.Contact.NONE, 0);
     return CompletableFuture.completedFuture(
         new Reply<>(
             new Resolution(PortableRules.of(Authorizer.of(rules, false)), ""),

@@ -42,7 +42,7 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
   public final List<String> called = new ArrayList<>();
 
   /// This agent as real servers see it.
-  public RpcPeer peer = new RpcPeer("10.0.0.1:1", "", "");
+  public RpcPeer peer = new RpcPeer("10.0.0.1:1", "", "", false, "");
 
   /// Calls reach real servers when this has completed.
   public CompletableFuture<?> delivery = CompletableFuture.completedFuture(null);

@@ -78,7 +78,7 @@ class GracefulShutdownTest {
     private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
 
     CompletableFuture<Bytes> begin() {
-      var _ = server.blockingQueries().ask(new Unchanging(), 1, this);
+      var _ = server.blockingQueries().ask(new Unchanging(), 0, 1, this);
       return answer;
     }
 

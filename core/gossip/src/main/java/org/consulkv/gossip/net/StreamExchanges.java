@@ -67,14 +67,11 @@ final class StreamExchanges {
   private final EventLoop eventLoop;
   private final MessageCodec codec;
   private final Channel serverChannel;
-  private final Duration timeout;
 
-  private StreamExchanges(
-      EventLoop eventLoop, MessageCodec codec, Channel serverChannel, Duration timeout) {
+  private StreamExchanges(EventLoop eventLoop, MessageCodec codec, Channel serverChannel) {
     this.eventLoop = eventLoop;
     this.codec = codec;
     this.serverChannel = serverChannel;
-    this.timeout = timeout;
   }
 
   /// Binds the address. Blocks briefly, so it must not be called on the event loop.
@@ -103,7 +100,7 @@ final class StreamExchanges {
     if (!binding.isSuccess()) {
       throw new IOException(binding.cause().getMessage(), binding.cause());
     }
-    return new StreamExchanges(eventLoop, codec, binding.channel(), timeout);
+    return new StreamExchanges(eventLoop, codec, binding.channel());
   }
 
   InetSocketAddress address() {
@@ -112,10 +109,6 @@ final class StreamExchanges {
 
   void close() {
     serverChannel.close();
-  }
-
-  CompletableFuture<StreamMessage> exchange(Address with, StreamMessage message) {
-    return exchange(with, message, timeout);
   }
 
   /// Sends a message and returns the answer. The future fails with an [IOException] that has the

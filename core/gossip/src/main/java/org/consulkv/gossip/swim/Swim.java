@@ -45,15 +45,6 @@ public final class Swim {
       SwimMetrics metrics) {
     /// The limit of members on a small heap.
     public static final int MIN_MEMBERS = 8192;
-
-    /// For members without ids.
-    public Dependencies(
-        Delegate delegate,
-        ToIntFunction<SwimMessage> encodedSize,
-        Predicate<Node> admission,
-        SwimMetrics metrics) {
-      this(delegate, encodedSize, admission, _ -> "", MIN_MEMBERS, metrics);
-    }
   }
 
   private final SwimContext context;

@@ -69,17 +69,11 @@ public final class StreamCodec {
     return header.concat(GossipCipher.encrypt(key, nonce, message, header));
   }
 
-  /// Decodes a message.
+  /// Decodes a message whose expanded form has at most `limit` bytes.
   ///
   /// @param keys tried one after the other; with an empty list the message must not be encrypted
   /// @param strict whether the message must be encrypted if there are keys
   /// @throws MalformedException if the message is malformed or incomplete
-  public static StreamMessage decode(Bytes bytes, List<Bytes> keys, boolean strict)
-      throws MalformedException {
-    return decode(bytes, keys, strict, LIMIT);
-  }
-
-  /// Decodes a message whose expanded form has at most `limit` bytes.
   public static StreamMessage decode(Bytes bytes, List<Bytes> keys, boolean strict, int limit)
       throws MalformedException {
     requireEncryption(bytes, keys, strict);

@@ -77,7 +77,7 @@ class ManyJoinsTest {
 
     Bytes answer = loop.answer(twin.address(), joining).orElseThrow();
 
-    assertThat(((State) StreamCodec.decode(answer, List.of(), true)).nodes())
+    assertThat(((State) StreamCodec.decode(answer, List.of(), true, StreamCodec.LIMIT)).nodes())
         .extracting(NodeRecord::node)
         .contains(holder);
   }
@@ -124,7 +124,7 @@ class ManyJoinsTest {
   }
 
   private static int members(Bytes answer) throws MalformedException {
-    return ((State) StreamCodec.decode(answer, List.of(), true)).nodes().size();
+    return ((State) StreamCodec.decode(answer, List.of(), true, StreamCodec.LIMIT)).nodes().size();
   }
 
   private static GossipLoop start(VirtualTime time) {
@@ -134,7 +134,13 @@ class ManyJoinsTest {
             config.serf(),
             node(0),
             Keyring.NONE,
-            new Swim.Dependencies(Delegate.NONE, SwimCodec::size, _ -> true, SwimMetrics.NONE),
+            new Swim.Dependencies(
+                Delegate.NONE,
+                SwimCodec::size,
+                _ -> true,
+                _ -> "",
+                Swim.Dependencies.MIN_MEMBERS,
+                SwimMetrics.NONE),
             new SeededRandomSource(1));
     var codec = new MessageCodec(Keyring.NONE, config.encryption(), false, SwimMetrics.NONE);
     GossipLoop loop =

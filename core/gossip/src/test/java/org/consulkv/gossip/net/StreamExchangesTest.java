@@ -94,7 +94,7 @@ class StreamExchangesTest {
   void acksAPing() throws Exception {
     Bytes answer = answerTo(StreamCodec.encode(new Probe(new Ping(7, "ours", null, "x")), false));
 
-    assertThat(StreamCodec.decode(answer, List.of(), true))
+    assertThat(StreamCodec.decode(answer, List.of(), true, StreamCodec.LIMIT))
         .isInstanceOfSatisfying(
             ProbeAnswer.class, a -> assertThat(a.ack().sequence()).isEqualTo(7));
   }
@@ -120,7 +120,7 @@ class StreamExchangesTest {
       }
       Bytes answer = Bytes.owning(socket.getInputStream().readAllBytes());
 
-      assertThat(StreamCodec.decode(answer, List.of(), true))
+      assertThat(StreamCodec.decode(answer, List.of(), true, StreamCodec.LIMIT))
           .isInstanceOfSatisfying(StreamMessage.State.class, s -> assertThat(s.nodes()).hasSize(1));
     }
   }

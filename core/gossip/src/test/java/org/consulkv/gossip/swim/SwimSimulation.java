@@ -55,7 +55,13 @@ final class SwimSimulation {
           new Swim(
               config,
               new Node(name, address, Bytes.EMPTY, ProtocolVersions.OURS),
-              new Swim.Dependencies(Delegate.NONE, SwimCodec::size, _ -> true, SwimMetrics.NONE),
+              new Swim.Dependencies(
+                  Delegate.NONE,
+                  SwimCodec::size,
+                  _ -> true,
+                  _ -> "",
+                  Swim.Dependencies.MIN_MEMBERS,
+                  SwimMetrics.NONE),
               randomSource);
     }
 

@@ -36,7 +36,7 @@ class MalformedPacketTest {
     Bytes stream = StreamCodec.encode(state(gen), gen.onceIn(2));
 
     try {
-      StreamCodec.decode(changed(gen, stream), List.of(), true);
+      StreamCodec.decode(changed(gen, stream), List.of(), true, StreamCodec.LIMIT);
     } catch (MalformedException e) {
       assertThat(e).hasMessageMatching(".+");
     }
@@ -49,7 +49,9 @@ class MalformedPacketTest {
 
     assertThat(PacketCodec.decode(PacketCodec.encode(messages, gen.onceIn(2), gen.onceIn(2))))
         .isEqualTo(messages);
-    assertThat(StreamCodec.decode(StreamCodec.encode(state, gen.onceIn(2)), List.of(), true))
+    assertThat(
+            StreamCodec.decode(
+                StreamCodec.encode(state, gen.onceIn(2)), List.of(), true, StreamCodec.LIMIT))
         .isEqualTo(state);
   }
 
@@ -127,7 +129,7 @@ class MalformedPacketTest {
     }
     Bytes stream = PacketCodec.compressed(ping.toBytes());
 
-    assertThatThrownBy(() -> StreamCodec.decode(stream, List.of(), true))
+    assertThatThrownBy(() -> StreamCodec.decode(stream, List.of(), true, StreamCodec.LIMIT))
         .hasMessage("more than 262144 values");
     assertThatThrownBy(() -> StreamCodec.decode(stream, List.of(), true, 1000))
         .hasMessageContaining("1000");

@@ -68,8 +68,10 @@ class PacketCodecTest {
             + "a356736ea60105020205050280";
 
     assertThat(StreamCodec.encode(state, false)).isEqualTo(hex(recorded));
-    assertThat(StreamCodec.decode(hex(recorded), List.of(), true)).isEqualTo(state);
-    assertThatThrownBy(() -> StreamCodec.decode(hex(recorded.substring(0, 100)), List.of(), true))
+    assertThat(StreamCodec.decode(hex(recorded), List.of(), true, StreamCodec.LIMIT))
+        .isEqualTo(state);
+    assertThatThrownBy(() ->
+            StreamCodec.decode(hex(recorded.substring(0, 100)), List.of(), true, StreamCodec.LIMIT))
         .isInstanceOfSatisfying(
             MalformedException.class, e -> assertThat(e.isTruncated()).isTrue());
   }

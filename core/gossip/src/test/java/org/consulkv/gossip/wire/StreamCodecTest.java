@@ -24,7 +24,7 @@ class StreamCodecTest {
   }
 
   private static void assertRefused(Bytes stream, List<Bytes> keys, String reason) {
-    assertThatThrownBy(() -> StreamCodec.decode(stream, keys, true))
+    assertThatThrownBy(() -> StreamCodec.decode(stream, keys, true, StreamCodec.LIMIT))
         .isInstanceOf(MalformedException.class)
         .hasMessageStartingWith(reason);
   }

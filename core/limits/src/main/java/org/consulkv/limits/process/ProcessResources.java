@@ -40,10 +40,6 @@ public record ProcessResources(
         ExpiryGuard.NONE);
   }
 
-  public ProcessResources withHeap(Heap other) {
-    return new ProcessResources(blocking, pools, memory, input, other, expiry);
-  }
-
   public ProcessResources withExpiry(ExpiryGuard other) {
     return new ProcessResources(blocking, pools, memory, input, heap, other);
   }

@@ -138,11 +138,6 @@ public final class FairQueue {
     return new FairQueue(slots, limits, new HashMap<>());
   }
 
-  /// Whether further work would have to wait. Only then is it worth finding out its exact caller.
-  public synchronized boolean isBusy() {
-    return waiting > 0 || used >= slots;
-  }
-
   /// Whether delaying the running work of this caller would also delay a caller that is not the
   /// cause of the backlog. That is so if one caller has most of the waiting work, and another one
   /// is waiting or is the given caller.

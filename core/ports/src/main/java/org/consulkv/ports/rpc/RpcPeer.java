@@ -13,11 +13,6 @@ public record RpcPeer(
 
   private static final ScopedValue<RpcPeer> CURRENT = ScopedValue.newInstance();
 
-  /// A caller that is no server, and has proven no node.
-  public RpcPeer(String address, String certificate, String serial) {
-    this(address, certificate, serial, false, "");
-  }
-
   /// The caller, on the thread that a handler is called on and until it returns; otherwise [#SELF].
   public static RpcPeer current() {
     return CURRENT.orElse(SELF);

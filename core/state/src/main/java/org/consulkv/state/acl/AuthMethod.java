@@ -26,33 +26,19 @@ public record AuthMethod(
 
   /// The same method with another name.
   public AuthMethod named(String other) {
-    return new AuthMethod(
-        other,
-        type,
-        displayName,
-        description,
-        maxTokenTtl,
-        tokenLocality,
-        config,
-        createIndex,
-        modifyIndex);
+    return copy(other, type, createIndex, modifyIndex);
   }
 
   public AuthMethod ofType(String other) {
-    return new AuthMethod(
-        name,
-        other,
-        displayName,
-        description,
-        maxTokenTtl,
-        tokenLocality,
-        config,
-        createIndex,
-        modifyIndex);
+    return copy(name, other, createIndex, modifyIndex);
   }
 
   @Override
   public AuthMethod withIndexes(long created, long modified) {
+    return copy(name, type, created, modified);
+  }
+
+  private AuthMethod copy(String name, String type, long createIndex, long modifyIndex) {
     return new AuthMethod(
         name,
         type,
@@ -61,8 +47,8 @@ public record AuthMethod(
         maxTokenTtl,
         tokenLocality,
         config,
-        created,
-        modified);
+        createIndex,
+        modifyIndex);
   }
 
   /// Without the configuration: this text may get into logs.

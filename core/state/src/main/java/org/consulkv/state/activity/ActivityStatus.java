@@ -54,9 +54,4 @@ public record ActivityStatus(
   public boolean hasIssued(long id) {
     return id == 0 || (startId <= id && id <= last.id());
   }
-
-  /// The memory of all rows.
-  public long bytes() {
-    return priorityBytes + ordinaryBytes;
-  }
 }

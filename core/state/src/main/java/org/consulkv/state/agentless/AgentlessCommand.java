@@ -62,11 +62,6 @@ public sealed interface AgentlessCommand extends Command {
     public List<Check> initialRows() {
       return checks.stream().map(AgentlessCheck.Definition::initialRow).toList();
     }
-
-    /// Only creates the virtual node.
-    public static Register ofNode(String datacenter) {
-      return new Register(datacenter, Optional.empty(), List.of(), false, 0, Registrant.UNKNOWN);
-    }
   }
 
   /// Removes an instance, unless another service, process or host has its ID by now.
@@ -79,10 +74,6 @@ public sealed interface AgentlessCommand extends Command {
   record Report(List<CheckResult> results, String presence) implements AgentlessCommand {
     public Report {
       results = List.copyOf(results);
-    }
-
-    public Report(List<CheckResult> results) {
-      this(results, "");
     }
   }
 

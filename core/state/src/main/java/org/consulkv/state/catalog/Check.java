@@ -123,94 +123,55 @@ public record Check(
   }
 
   public Check ofType(String newType) {
-    return new Check(
-        node,
-        id,
-        name,
-        status,
-        notes,
-        output,
-        serviceId,
-        serviceName,
-        serviceTags,
-        newType,
-        interval,
-        timeout,
-        exposedPort,
-        definition,
-        createIndex,
-        modifyIndex);
+    return copy(
+        node, id, status, output, serviceName, serviceTags, newType, createIndex, modifyIndex);
   }
 
   public Check withId(String newNode, String newId) {
-    return new Check(
-        newNode,
-        newId,
-        name,
-        status,
-        notes,
-        output,
-        serviceId,
-        serviceName,
-        serviceTags,
-        type,
-        interval,
-        timeout,
-        exposedPort,
-        definition,
-        createIndex,
-        modifyIndex);
+    return copy(
+        newNode, newId, status, output, serviceName, serviceTags, type, createIndex, modifyIndex);
   }
 
   public Check withIndexes(long created, long modified) {
-    return new Check(
-        node,
-        id,
-        name,
-        status,
-        notes,
-        output,
-        serviceId,
-        serviceName,
-        serviceTags,
-        type,
-        interval,
-        timeout,
-        exposedPort,
-        definition,
-        created,
-        modified);
+    return copy(node, id, status, output, serviceName, serviceTags, type, created, modified);
   }
 
   /// The same check with the name and tags of its service; a missing status becomes `critical`.
   public Check completed(String service, @Nullable List<String> tags) {
-    return new Check(
+    return copy(
         node,
         id,
-        name,
         status.isEmpty() ? CRITICAL : status,
-        notes,
         output,
-        serviceId,
         service,
         tags,
         type,
-        interval,
-        timeout,
-        exposedPort,
-        definition,
         createIndex,
         modifyIndex);
   }
 
   public Check withResult(String newStatus, String newOutput) {
+    return copy(
+        node, id, newStatus, newOutput, serviceName, serviceTags, type, createIndex, modifyIndex);
+  }
+
+  private Check copy(
+      String node,
+      String id,
+      String status,
+      String output,
+      String serviceName,
+      @Nullable List<String> serviceTags,
+      String type,
+      long createIndex,
+      long modifyIndex) {
     return new Check(
         node,
         id,
         name,
-        newStatus,
+        status,
         notes,
-        newOutput,
+        output,
         serviceId,
         serviceName,
         serviceTags,

@@ -19,7 +19,7 @@ public final class ProxyBuilder {
   private String config;
   private String expose;
   private List<Upstream> upstreams;
-  private EnvoySettings envoy;
+  private final EnvoySettings envoy;
 
   ProxyBuilder(Proxy from) {
     destinationServiceName = from.destinationServiceName();
@@ -94,11 +94,6 @@ public final class ProxyBuilder {
 
   public ProxyBuilder upstreams(List<Upstream> value) {
     upstreams = value;
-    return this;
-  }
-
-  public ProxyBuilder envoy(EnvoySettings value) {
-    envoy = value;
     return this;
   }
 

@@ -14,11 +14,7 @@ public sealed interface ExtendedKvCommand extends Command {
   /// @param ttl zero for none
   /// @param binding null to keep the checks that the key has
   record Write(KvCommand.ValueWrite write, Duration ttl, @Nullable Binding binding)
-      implements ExtendedKvCommand {
-    public Write(KvCommand.ValueWrite write, Duration ttl) {
-      this(write, ttl, null);
-    }
-  }
+      implements ExtendedKvCommand {}
 
   /// Replaces the checks of a key without changing its entry.
   record Bind(Key key, Binding binding) implements ExtendedKvCommand {}

@@ -29,11 +29,7 @@ public sealed interface RestoreCommand extends Command {
   ///
   /// @param chunks number of parts
   /// @param copy null unless the snapshot is of a cluster that this one follows
-  record Commit(long upload, long chunks, @Nullable Copy copy) implements RestoreCommand {
-    public Commit(long upload, long chunks) {
-      this(upload, chunks, null);
-    }
-  }
+  record Commit(long upload, long chunks, @Nullable Copy copy) implements RestoreCommand {}
 
   /// Skips to an index, unless the state has reached it. It is the first command after a recovery,
   /// which restores the state of one server.

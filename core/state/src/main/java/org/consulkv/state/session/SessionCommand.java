@@ -9,11 +9,7 @@ public sealed interface SessionCommand extends Command {
   /// are set when the command is applied.
   ///
   /// @param datacenter for the virtual node, which is then created if necessary; otherwise empty
-  record Create(Session session, String datacenter) implements SessionCommand {
-    public Create(Session session) {
-      this(session, "");
-    }
-  }
+  record Create(Session session, String datacenter) implements SessionCommand {}
 
   /// Removes a session, and releases or deletes the keys that it locked. Succeeds if the session
   /// does not exist.

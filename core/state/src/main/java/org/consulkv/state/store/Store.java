@@ -96,13 +96,9 @@ public final class Store implements StateMachine<Outcome> {
     this(DEFAULT_CHANGE_LIMIT, changeLimitBytes, background);
   }
 
-  /// @param changeLimit maximum number of changes in the change log
-  /// @param changeLimitBytes maximum memory of the change log, approximately
-  public Store(int changeLimit, long changeLimitBytes) {
-    this(changeLimit, changeLimitBytes, Runnable::run);
-  }
-
   /// A removed tree counts as large if its rows would not fit into the change log.
+  ///
+  /// @param changeLimit maximum number of changes in the change log
   public Store(int changeLimit, long changeLimitBytes, Executor background) {
     database = new Database(Tables.SCHEMA, changeLimit, background);
     changes = new ChangeLog(changeLimit, changeLimitBytes);

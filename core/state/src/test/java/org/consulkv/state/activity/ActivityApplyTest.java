@@ -289,7 +289,7 @@ class ActivityApplyTest {
     driver.apply(
         new RestoreCommand.Begin(7),
         new RestoreCommand.Chunk(7, 0, Bytes.owning(other.image())),
-        new RestoreCommand.Commit(7, 1));
+        new RestoreCommand.Commit(7, 1, null));
 
     assertThat(news())
         .containsExactly(

@@ -63,7 +63,7 @@ class ActivityLogTest {
 
   private void assertWithinLimit() {
     assertThat(rows().stream().mapToLong(row -> Activity.bytesOf(row.transition())).sum())
-        .isEqualTo(status().bytes())
+        .isEqualTo(status().priorityBytes() + status().ordinaryBytes())
         .isLessThanOrEqualTo(status().retention().maxBytes());
     assertThat(rows().stream().map(Activity::id)).isSorted().doesNotHaveDuplicates();
   }

@@ -66,7 +66,8 @@ class SessionCheckTest {
                 List.of(),
                 null,
                 0,
-                0)));
+                0),
+            ""));
   }
 
   private List<String> statuses() {

@@ -45,7 +45,7 @@ public final class CommandGen {
     return gen.any(
         () -> kv.command(gen.number() >>> 1),
         () -> new KvCommand.Set(new Key(gen.bytes(9)), gen.bytes(300), gen.number()),
-        () -> new SessionCommand.Create(session(gen)),
+        () -> new SessionCommand.Create(session(gen), ""),
         () -> new CatalogCommand.Deregister(text(gen), text(gen), text(gen), text(gen)),
         () ->
             new CatalogCommand.Register(
@@ -57,7 +57,7 @@ public final class CommandGen {
         () -> new RestoreCommand.Begin(gen.number() >>> 1),
         () -> new RestoreCommand.Jump(gen.below(9)),
         () -> new RestoreCommand.Chunk(gen.number() >>> 1, gen.below(9), gen.bytes(2_000)),
-        () -> new RestoreCommand.Commit(gen.number() >>> 1, gen.below(9)),
+        () -> new RestoreCommand.Commit(gen.number() >>> 1, gen.below(9), null),
         () ->
             new RestoreCommand.Commit(
                 1, 2, new RestoreCommand.Copy(gen.onceIn(2), List.of("a", "b"), gen.below(9))),
@@ -66,7 +66,8 @@ public final class CommandGen {
         () ->
             new ExtendedKvCommand.Write(
                 new KvCommand.Lock(kv.key(), gen.bytes(300), gen.number(), text(gen)),
-                Duration.ofMillis(gen.below(9))),
+                Duration.ofMillis(gen.below(9)),
+                null),
         () -> new ExtendedKvCommand.Renew(kv.key(), Duration.ofMillis(gen.below(9))),
         () ->
             new HistoryCommand.Rollback(

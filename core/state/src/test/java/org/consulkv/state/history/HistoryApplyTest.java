@@ -274,7 +274,8 @@ class HistoryApplyTest {
     TestStore store = withHistory();
     Duration ttl = Duration.ofSeconds(9);
     store.apply(
-        new ExtendedKvCommand.Write(new KvCommand.Set(Key.of("a"), Bytes.utf8("old"), 0), ttl));
+        new ExtendedKvCommand.Write(
+            new KvCommand.Set(Key.of("a"), Bytes.utf8("old"), 0), ttl, null));
     HistoryPoint point = HistoryPoint.ofIndex(store.index());
     store.put("a", "new");
     store.put("ab", "stays");

@@ -15,7 +15,7 @@ import org.consulkv.state.txn.TxnOp;
 import org.junit.jupiter.api.Test;
 
 class ChangeLogTest {
-  private final Store store = new Store(10, 1_000_000);
+  private final Store store = new Store(10, 1_000_000, Runnable::run);
 
   @Test
   void containsEachChangeWithThePreviousRow() {
@@ -51,7 +51,7 @@ class ChangeLogTest {
 
   @Test
   void limitsTheMemoryOfPreviousRows() {
-    Store small = new Store(1_000, 10_000);
+    Store small = new Store(1_000, 10_000, Runnable::run);
     for (int i = 0; i < 20; i++) {
       small.apply(
           List.of(

@@ -40,7 +40,7 @@ class ExpiryApplyTest {
 
   private static Command put(Key key, long ttlNanos) {
     return new ExtendedKvCommand.Write(
-        new KvCommand.Set(key, Bytes.EMPTY, 0), Duration.ofNanos(ttlNanos));
+        new KvCommand.Set(key, Bytes.EMPTY, 0), Duration.ofNanos(ttlNanos), null);
   }
 
   /// Servers with unrelated clocks stamp commands, which reach the log late and in any order.
@@ -92,7 +92,10 @@ class ExpiryApplyTest {
                 ttl == 0
                     ? write
                     : stamped(
-                        store, new ExtendedKvCommand.Write(write, Duration.ofNanos(ttl)), 1, now));
+                        store,
+                        new ExtendedKvCommand.Write(write, Duration.ofNanos(ttl), null),
+                        1,
+                        now));
         if (outcome instanceof KvOutcome.Done || outcome instanceof KvOutcome.Acquired) {
           deadlines.put(write.key(), ttl == 0 ? Long.MAX_VALUE : now + ttl);
           if (write instanceof KvCommand.Lock) {
@@ -153,7 +156,7 @@ class ExpiryApplyTest {
     store.apply(
         new RestoreCommand.Begin(1),
         new RestoreCommand.Chunk(1, 0, Bytes.owning(store.image())),
-        new RestoreCommand.Commit(1, 1));
+        new RestoreCommand.Commit(1, 1, null));
     store.apply(stamped(store, EXPIRE, 1, 1_000));
     assertThat(KvQueries.details(store.store.snapshot(), KEY).expiresIn()).hasNanos(6);
   }
@@ -163,7 +166,7 @@ class ExpiryApplyTest {
     var store = withSession();
     var lock =
         new ExtendedKvCommand.Write(
-            new KvCommand.Lock(KEY, Bytes.EMPTY, 0, TestStore.ALICE), Duration.ZERO);
+            new KvCommand.Lock(KEY, Bytes.EMPTY, 0, TestStore.ALICE), Duration.ZERO, null);
 
     Outcome first = store.apply(lock);
     assertThat(first).isEqualTo(new KvOutcome.Acquired(store.index()));

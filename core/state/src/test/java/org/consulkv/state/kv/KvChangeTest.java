@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class KvChangeTest {
   private static final int LOG_LIMIT = 8;
 
-  private final Store store = new Store(LOG_LIMIT, 1_000_000);
+  private final Store store = new Store(LOG_LIMIT, 1_000_000, Runnable::run);
 
   @Test
   void numbersTheSelectedChangesOfEachCommandUpToTheSnapshot() {

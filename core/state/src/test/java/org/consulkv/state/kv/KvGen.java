@@ -79,7 +79,8 @@ public final class KvGen {
   }
 
   private Command create() {
-    return new SessionCommand.Create(session(sessionId(), gen.oneOf(Session.Behavior.values())));
+    return new SessionCommand.Create(
+        session(sessionId(), gen.oneOf(Session.Behavior.values())), "");
   }
 
   /// A session without checks.

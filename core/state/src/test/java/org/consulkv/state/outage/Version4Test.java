@@ -57,7 +57,7 @@ class Version4Test {
     driver.apply(
         new RestoreCommand.Begin(7),
         new RestoreCommand.Chunk(7, 0, Bytes.owning(image)),
-        new RestoreCommand.Commit(7, 1));
+        new RestoreCommand.Commit(7, 1, null));
   }
 
   private void assertWebIsDismissed(int queries, int rows) throws IOException {

@@ -92,7 +92,7 @@ class RestoreApplyTest {
     driver.apply(new Begin(7), new Chunk(7, 0, Bytes.owning(Arrays.copyOf(image, half))));
     driver.restore(driver.image());
     Bytes rest = Bytes.owning(Arrays.copyOfRange(image, half, image.length));
-    assertThat(driver.apply(new Chunk(7, 1, rest), new Commit(7, 2)))
+    assertThat(driver.apply(new Chunk(7, 1, rest), new Commit(7, 2, null)))
         .isEqualTo(new RestoreOutcome.Restored());
     assertThat(driver.values()).isEqualTo(source.values());
   }
@@ -113,7 +113,7 @@ class RestoreApplyTest {
   @Test
   void refusesAnIncompleteUpload() {
     driver.apply(new Begin(7), new Chunk(7, 1, Bytes.owning(source.image())));
-    assertThat(driver.apply(new Commit(7, 2)))
+    assertThat(driver.apply(new Commit(7, 2, null)))
         .isEqualTo(new Outcome.Failed("part 0 of the snapshot is missing"));
   }
 
@@ -121,7 +121,7 @@ class RestoreApplyTest {
   void isCancelledWhenAnotherRestoreStarts() {
     driver.apply(new Begin(7), new Begin(8));
     assertThat(driver.apply(new Chunk(7, 0, Bytes.EMPTY))).isInstanceOf(Outcome.Failed.class);
-    assertThat(driver.apply(new Commit(7, 0))).isInstanceOf(Outcome.Failed.class);
+    assertThat(driver.apply(new Commit(7, 0, null))).isInstanceOf(Outcome.Failed.class);
   }
 
   @Test
@@ -146,7 +146,7 @@ class RestoreApplyTest {
         .isGreaterThanOrEqualTo(before + source.image().length + source.store.bytes());
     assertThat(driver.store.stagedBytes()).isEqualTo(source.image().length);
     assertThat(driver.value("b")).contains("before");
-    driver.apply(new Commit(7, chunks.size()));
+    driver.apply(new Commit(7, chunks.size(), null));
     assertThat(driver.store.stagedBytes()).isZero();
     assertThat(driver.store.bytes() - source.store.bytes())
         .as("the row of the restore")
@@ -165,7 +165,7 @@ class RestoreApplyTest {
     }
 
     assertThat(driver.store.bytes()).isEqualTo(decoded - source.store.bytes());
-    driver.apply(new Commit(7, chunks.size()));
+    driver.apply(new Commit(7, chunks.size(), null));
     assertThat(driver.values()).isEqualTo(source.values());
   }
 
@@ -190,7 +190,7 @@ class RestoreApplyTest {
     }
     var restarted = new TestStore();
     restarted.restore(driver.image());
-    var commit = new Commit(7, chunks.size() - (gen.onceIn(5) ? 1 : 0));
+    var commit = new Commit(7, chunks.size() - (gen.onceIn(5) ? 1 : 0), null);
 
     assertThat(driver.apply(commit)).isEqualTo(restarted.apply(commit));
     assertThat(driver.image()).isEqualTo(restarted.image());
@@ -219,6 +219,6 @@ class RestoreApplyTest {
       int to = Math.min(image.length, from + size);
       driver.apply(new Chunk(7, c, Bytes.owning(Arrays.copyOfRange(image, from, to))));
     }
-    return driver.apply(new Commit(7, chunks));
+    return driver.apply(new Commit(7, chunks, null));
   }
 }

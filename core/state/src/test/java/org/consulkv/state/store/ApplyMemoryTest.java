@@ -169,7 +169,7 @@ class ApplyMemoryTest {
 
   /// The change log has its own share of the heap, so it is kept small.
   private static Store load(byte[] image) throws IOException {
-    var store = new Store(1024, 64 << 10);
+    var store = new Store(1024, 64 << 10, Runnable::run);
     store.restore(new ByteArrayInputStream(image));
     return store;
   }

@@ -149,7 +149,7 @@ class BackgroundApplyTest {
     var write = new KvCommand.Set(key(gen), Bytes.utf8("host:" + (1 + gen.below(3))), 0);
     return switch (gen.below(16)) {
       case 0, 1 -> write;
-      case 2 -> new ExtendedKvCommand.Write(write, ttl);
+      case 2 -> new ExtendedKvCommand.Write(write, ttl, null);
       case 3 -> new ExtendedKvCommand.Renew(key(gen), ttl);
       case 4 -> new ExtendedKvCommand.Bind(key(gen), binding(gen));
       case 5 ->
@@ -316,7 +316,7 @@ class BackgroundApplyTest {
   @Test
   void keepsTheIndexOfAMissingKeyFromDecreasingAtTheEnd() {
     configure(1 << 20);
-    apply(new SessionCommand.Create(KvGen.session(TestStore.ALICE, Session.Behavior.DELETE)));
+    apply(new SessionCommand.Create(KvGen.session(TestStore.ALICE, Session.Behavior.DELETE), ""));
     var point = HistoryPoint.ofIndex(plain.index());
     for (String key : List.of("a/1", "a/2", "a/3")) {
       apply(new KvCommand.Lock(Key.of(key), Bytes.EMPTY, 0, TestStore.ALICE));
@@ -337,7 +337,7 @@ class BackgroundApplyTest {
 
   @Test
   void watchesANodeThatOnlyTheProvisionalStateHasReplaced() {
-    apply(new SessionCommand.Create(KvGen.session(TestStore.ALICE, Session.Behavior.RELEASE)));
+    apply(new SessionCommand.Create(KvGen.session(TestStore.ALICE, Session.Behavior.RELEASE), ""));
     for (String key : List.of("kept", "t/1", "t/2", "t/3")) {
       apply(new KvCommand.Lock(Key.of(key), Bytes.EMPTY, 0, TestStore.ALICE));
     }

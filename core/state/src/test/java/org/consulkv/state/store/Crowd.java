@@ -280,7 +280,8 @@ enum Crowd {
                   null,
                   null,
                   0,
-                  0)));
+                  0),
+              ""));
       return id;
     }
 
@@ -294,7 +295,8 @@ enum Crowd {
 
     Builder expiring(Key key) {
       return apply(
-          new ExtendedKvCommand.Write(new KvCommand.Set(key, Bytes.EMPTY, 0), Duration.ofNanos(1)));
+          new ExtendedKvCommand.Write(
+              new KvCommand.Set(key, Bytes.EMPTY, 0), Duration.ofNanos(1), null));
     }
 
     Builder lock(Key key, SessionId session) {

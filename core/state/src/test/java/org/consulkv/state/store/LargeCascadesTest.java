@@ -115,7 +115,7 @@ class LargeCascadesTest {
           apply(
               new RestoreCommand.Begin(1),
               new RestoreCommand.Chunk(1, 0, Bytes.owning(driver.image())));
-          apply(new RestoreCommand.Commit(1, 1));
+          apply(new RestoreCommand.Commit(1, 1, null));
         }
       }
       assertThat(driver.store.snapshot().rows(Activity.TABLE).count()).isPositive();
@@ -138,7 +138,7 @@ class LargeCascadesTest {
               null,
               0,
               0);
-      List<Command> commands = new ArrayList<>(List.of(new SessionCommand.Create(session)));
+      List<Command> commands = new ArrayList<>(List.of(new SessionCommand.Create(session, "")));
       for (int lock = gen.below(20); lock > 0; lock--) {
         String padding = gen.onceIn(500) ? "x".repeat(gen.below(100_000)) : "";
         Key key = Key.of(gen.oneOf("a/", "b/") + gen.below(50_000) + padding);

@@ -10,7 +10,7 @@ import org.consulkv.state.kv.KvCommand;
 import org.junit.jupiter.api.Test;
 
 class PrefixWatchTest {
-  private final Store store = new Store(2, 1_000_000);
+  private final Store store = new Store(2, 1_000_000, Runnable::run);
   private int fired;
 
   private void apply(KvCommand command) {

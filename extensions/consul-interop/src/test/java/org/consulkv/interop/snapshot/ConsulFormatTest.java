@@ -92,7 +92,7 @@ class ConsulFormatTest {
     assertThat(RecordPrinter.print(new ByteArrayInputStream(recorded()), ofConsul)).isEmpty();
     restore(recorded());
     var image = new ByteArrayOutputStream();
-    StateImage.write(store.snapshot(), image);
+    StateImage.write(store.snapshot(), 0, image);
     var ofOurs = new ByteArrayOutputStream();
     RecordPrinter.print(new ByteArrayInputStream(image.toByteArray()), ofOurs);
 

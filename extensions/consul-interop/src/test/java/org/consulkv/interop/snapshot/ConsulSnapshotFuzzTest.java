@@ -47,7 +47,7 @@ public class ConsulSnapshotFuzzTest extends FuzzTarget {
   private Snapshot imported(byte[] file) throws IOException {
     var image = new ByteArrayOutputStream();
     var _ = ConsulImport.convert(new ByteArrayInputStream(file), target, image);
-    var store = new Store(16, 1 << 20);
+    var store = new Store(16, 1 << 20, Runnable::run);
     store.restore(new ByteArrayInputStream(image.toByteArray()));
     return store.snapshot();
   }

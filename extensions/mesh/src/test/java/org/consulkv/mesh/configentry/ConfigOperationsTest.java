@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -45,7 +46,9 @@ class ConfigOperationsTest {
             ConfigEntry.of(ConfigEntry.SERVICE_DEFAULTS, "web", ConfigValue.Fields.NONE),
             OptionalLong.empty());
     var keysOnly = Authorizer.of(List.of(Rule.prefix(Resource.KEY, "a/", Access.WRITE)), false);
-    var envelope = Envelope.of(Caller.of(() -> ResolvedToken.of(keysOnly), audit), Runnable::run);
+    var envelope =
+        Envelope.of(
+            Caller.of(() -> ResolvedToken.of(keysOnly), audit, CallerId.SYSTEM), Runnable::run);
 
     assertThat(node.server.gateway().execute(envelope, put).exceptionNow())
         .isInstanceOf(PermissionDeniedException.class);

@@ -27,9 +27,11 @@ import org.consulkv.consensus.RatisLog;
 import org.consulkv.consensus.config.LogLimits;
 import org.consulkv.consensus.config.RaftObserver;
 import org.consulkv.consensus.config.RatisLogConfig;
+import org.consulkv.consensus.peer.RaftPeerFilter;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.RpcLimits;
 
 /// Measures commands per second and the CPU time of each, with proposers that wait for the outcome
@@ -95,8 +97,7 @@ public final class LogThroughput {
       return three(directory, machine, limits);
     }
     List<Peer> alone = List.of(new Peer("bench", "127.0.0.1:" + port, true));
-    return RatisLog.open(
-        config("bench", port, directory, alone, limits), machine, LogThroughput::stop);
+    return open(config("bench", port, directory, alone, limits), machine);
   }
 
   private static RatisLogConfig config(
@@ -137,7 +138,7 @@ public final class LogThroughput {
     for (int i = 0; i < 3; i++) {
       RatisLogConfig config =
           config("n" + i, ports.get(i), directory.resolve("n" + i), members, limits);
-      logs.add(RatisLog.open(config, machines.get(i), LogThroughput::stop));
+      logs.add(open(config, machines.get(i)));
     }
     while (logs.stream().noneMatch(RatisLog::leads)) {
       Thread.onSpinWait();
@@ -219,5 +220,19 @@ public final class LogThroughput {
     public void restore(InputStream in) throws IOException {
       commands = new DataInputStream(in).readLong();
     }
+  }
+
+  private static <R> RatisLog<R> open(RatisLogConfig config, StateMachine<R> machine)
+      throws IOException {
+    RatisLog<R> log =
+        RatisLog.start(
+            config,
+            machine,
+            LogThroughput::stop,
+            _ -> Optional.empty(),
+            new RpcMethods(),
+            RaftPeerFilter.NONE);
+    log.opened().join();
+    return log;
   }
 }

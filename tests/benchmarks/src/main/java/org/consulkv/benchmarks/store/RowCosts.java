@@ -222,7 +222,7 @@ public final class RowCosts {
 
   /// Without a change log, which would also refer to rows.
   private static Store newStore() {
-    var store = new Store(1, 0);
+    var store = new Store(1, 0, Runnable::run);
     apply(store, new Command.RaiseVersion(StateVersion.latest()));
     return store;
   }

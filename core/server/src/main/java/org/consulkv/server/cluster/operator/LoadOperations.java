@@ -115,13 +115,26 @@ public final class LoadOperations {
     }
   }
 
-  /// @param rate requests per second on each server
-  public record SetLimit(String accessor, int rate) implements Action<Boolean> {
+  /// A change of a limit, which an operator must be able to make whatever its own limit is.
+  interface LimitWrite extends Action<Boolean> {
     @Override
-    public boolean isEssential(Context context) {
+    default boolean isEssential(Context context) {
       return true;
     }
 
+    @Override
+    default Permission permission(Context context) {
+      return Permission.OPERATOR_WRITE;
+    }
+
+    @Override
+    default boolean needsCurrentState(Context context) {
+      return true;
+    }
+  }
+
+  /// @param rate requests per second on each server
+  public record SetLimit(String accessor, int rate) implements LimitWrite {
     @Override
     public void validate() {
       var _ = parse(accessor);
@@ -129,16 +142,6 @@ public final class LoadOperations {
         throw new ApiException(
             ErrorKind.BAD_REQUEST, "Invalid Rate: must be at least 1 request per second");
       }
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return Permission.OPERATOR_WRITE;
-    }
-
-    @Override
-    public boolean needsCurrentState(Context context) {
-      return true;
     }
 
     @Override
@@ -170,12 +173,7 @@ public final class LoadOperations {
   }
 
   /// Returns whether the token had a limit.
-  public record DeleteLimit(String accessor) implements Action<Boolean> {
-    @Override
-    public boolean isEssential(Context context) {
-      return true;
-    }
-
+  public record DeleteLimit(String accessor) implements LimitWrite {
     @Override
     public boolean isOneWrite() {
       return false; // its caller must be able to remove its own limit
@@ -184,16 +182,6 @@ public final class LoadOperations {
     @Override
     public void validate() {
       var _ = parse(accessor);
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return Permission.OPERATOR_WRITE;
-    }
-
-    @Override
-    public boolean needsCurrentState(Context context) {
-      return true;
     }
 
     @Override

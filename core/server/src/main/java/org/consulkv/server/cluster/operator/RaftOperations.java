@@ -67,15 +67,18 @@ public final class RaftOperations {
     this.removing = removing;
   }
 
-  public record Configuration() implements Action<RaftConfiguration> {
+  /// A question about this server, which it also answers without a valid state.
+  interface LocalRead<R> extends Action<R> {
+    @Override
+    default boolean usesState() {
+      return false;
+    }
+  }
+
+  public record Configuration() implements LocalRead<RaftConfiguration> {
     @Override
     public boolean isQuery() {
       return true;
-    }
-
-    @Override
-    public boolean usesState() {
-      return false;
     }
 
     @Override
@@ -90,12 +93,7 @@ public final class RaftOperations {
   }
 
   /// The address of the leader as in [RaftOperations#leader]. It is public, as in Consul.
-  public record Leader() implements Action<String> {
-    @Override
-    public boolean usesState() {
-      return false;
-    }
-
+  public record Leader() implements LocalRead<String> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -108,12 +106,7 @@ public final class RaftOperations {
   }
 
   /// The addresses of all members. They are public, as in Consul.
-  public record Peers() implements Action<List<String>> {
-    @Override
-    public boolean usesState() {
-      return false;
-    }
-
+  public record Peers() implements LocalRead<List<String>> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -169,12 +162,7 @@ public final class RaftOperations {
 
   /// The latest checksums of this server's state, newest first. If two servers have different
   /// checksums at the same index, their data differs.
-  public record Checksums() implements Action<List<Checksum>> {
-    @Override
-    public boolean usesState() {
-      return false;
-    }
-
+  public record Checksums() implements LocalRead<List<Checksum>> {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_READ;

@@ -168,10 +168,6 @@ public final class AgentlessOperations {
       String serviceId, String checkId, long registrant, Duration age, String source)
       implements RetryableAction.WithoutResult {
 
-    public Deregister(String serviceId, String checkId, long registrant, Duration age) {
-      this(serviceId, checkId, registrant, age, "");
-    }
-
     @Override
     public List<WriteSubject> subjects() {
       WriteSubject removed = WriteSubject.removal(AgentlessNode.NAME, serviceId, checkId);
@@ -264,25 +260,30 @@ public final class AgentlessOperations {
     }
   }
 
-  /// The [registration][AgentlessCheck#registration] of a TTL check; empty if there is none. An
-  /// agent reads it for a presence request, so it has the permission and the priority of a
-  /// heartbeat, and its index covers the last opening of one.
-  public record TtlRegistration(String checkId) implements Read<String> {
+  /// What an agent reads for a presence request, with the permission and the priority of a
+  /// heartbeat.
+  interface PresenceRead extends Read<String> {
+    String checkId();
+
     @Override
-    public boolean isEssential(Context context) {
+    default boolean isEssential(Context context) {
       return true;
     }
 
     @Override
-    public Permission permission(Context context) {
-      return toWrite(ownerOfCheck(context, checkId));
+    default Permission permission(Context context) {
+      return toWrite(ownerOfCheck(context, checkId()));
     }
 
     @Override
-    public ResultFilter<String> filter() {
+    default ResultFilter<String> filter() {
       return ResultFilter.none();
     }
+  }
 
+  /// The [registration][AgentlessCheck#registration] of a TTL check; empty if there is none. Its
+  /// index covers the last opening of a presence request.
+  public record TtlRegistration(String checkId) implements PresenceRead {
     @Override
     public Indexed<String> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
@@ -293,24 +294,8 @@ public final class AgentlessOperations {
     }
   }
 
-  /// The address of a check's instance; empty if there is none. An agent reads it for a presence
-  /// request, so it has the permission of a heartbeat.
-  public record AddressOfCheck(String checkId) implements Read<String> {
-    @Override
-    public boolean isEssential(Context context) {
-      return true;
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return toWrite(ownerOfCheck(context, checkId));
-    }
-
-    @Override
-    public ResultFilter<String> filter() {
-      return ResultFilter.none();
-    }
-
+  /// The address of a check's instance; empty if there is none.
+  public record AddressOfCheck(String checkId) implements PresenceRead {
     @Override
     public Indexed<String> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
@@ -332,10 +317,6 @@ public final class AgentlessOperations {
   public record Heartbeat(
       String checkId, String registration, Beat beat, long registrant, String source)
       implements Action<Void> {
-
-    public Heartbeat(String checkId, String registration, Beat beat, long registrant) {
-      this(checkId, registration, beat, registrant, "");
-    }
 
     @Override
     public boolean isEssential(Context context) {

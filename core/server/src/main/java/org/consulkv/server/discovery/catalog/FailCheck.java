@@ -1,15 +1,12 @@
 package org.consulkv.server.discovery.catalog;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -26,7 +23,7 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// @param service the name of the service that the check must belong to; empty for the node
 public record FailCheck(String node, String checkId, String service, String output)
-    implements Action<Void> {
+    implements ReportedCheck {
   private static final int MAX_OUTPUT_CHARS = 8_192;
 
   /// Creates the operation for a check, with the start of its output or reason.
@@ -49,32 +46,10 @@ public record FailCheck(String node, String checkId, String service, String outp
     }
   }
 
-  /// As for [CatalogWrites.Change#isEssential].
-  @Override
-  public boolean isEssential(Context context) {
-    return true;
-  }
-
-  @Override
-  public Permission permission(Context context) {
-    return AgentPermissions.toWriteNode(node);
-  }
-
-  @Override
-  public List<String> resources() {
-    return List.of("node:" + node, "check:" + checkId);
-  }
-
-  @Override
-  public boolean needsCurrentState(Context context) {
-    return true;
-  }
-
   @Override
   public CompletableFuture<Void> run(Context context) {
-    var check = new ReportedCheck(node, checkId, service);
     if (!Check.isMaintenance(checkId)) {
-      return check.update(context, (_, stored) -> stored.withResult(Check.CRITICAL, output));
+      return update(context, (_, stored) -> stored.withResult(Check.CRITICAL, output));
     }
     Snapshot state = context.store().snapshot();
     return missingMaintenance(state)
@@ -83,7 +58,7 @@ public record FailCheck(String node, String checkId, String service, String outp
         .thenCompose(isAdded ->
             isAdded
                 ? CompletableFuture.completedFuture(null)
-                : check.update(
+                : update(
                     context, (_, stored) -> stored.withResult(Check.CRITICAL, stored.output())));
   }
 

@@ -1,13 +1,10 @@
 package org.consulkv.server.discovery.catalog;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
@@ -21,7 +18,7 @@ import org.consulkv.state.catalog.CheckHistory;
 ///
 /// @param service the name of the service that the check must belong to; empty for the node
 public record RecoverCheck(String node, String checkId, String service, boolean isWarning)
-    implements Action<Void> {
+    implements ReportedCheck {
   static final String OUTPUT =
       "The agent reports only the status, because the token of the registration is refused."
           + " Register again with a valid token.";
@@ -38,30 +35,9 @@ public record RecoverCheck(String node, String checkId, String service, boolean 
     }
   }
 
-  /// As for [CatalogWrites.Change#isEssential].
-  @Override
-  public boolean isEssential(Context context) {
-    return true;
-  }
-
-  @Override
-  public Permission permission(Context context) {
-    return AgentPermissions.toWriteNode(node);
-  }
-
-  @Override
-  public List<String> resources() {
-    return List.of("node:" + node, "check:" + checkId);
-  }
-
-  @Override
-  public boolean needsCurrentState(Context context) {
-    return true;
-  }
-
   @Override
   public CompletableFuture<Void> run(Context context) {
-    return new ReportedCheck(node, checkId, service).update(context, this::recovered);
+    return update(context, this::recovered);
   }
 
   private Check recovered(Snapshot state, Check stored) {

@@ -7,7 +7,9 @@ import java.util.function.BiFunction;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -20,14 +22,41 @@ import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
 
 /// A check whose status an agent reports with its own token; see [FailCheck] and [RecoverCheck].
-///
-/// @param service the name of the service that the check must belong to; empty for the node
-record ReportedCheck(String node, String checkId, String service) {
-  private static final int MAX_ATTEMPTS = 4;
+interface ReportedCheck extends Action<Void> {
+  int MAX_ATTEMPTS = 4;
+
+  String node();
+
+  String checkId();
+
+  /// The name of the service that the check must belong to; empty for the node.
+  String service();
+
+  /// As for [CatalogWrites.Change#isEssential].
+  @Override
+  default boolean isEssential(Context context) {
+    return true;
+  }
+
+  @Override
+  default Permission permission(Context context) {
+    return AgentPermissions.toWriteNode(node());
+  }
+
+  @Override
+  default List<String> resources() {
+    return List.of("node:" + node(), "check:" + checkId());
+  }
+
+  @Override
+  default boolean needsCurrentState(Context context) {
+    return true;
+  }
 
   /// Changes the stored row with a check-and-set, so it can neither bring back a removed check nor
   /// undo a concurrent change. Fails with the kind `NOT_FOUND` if there is no such check.
-  CompletableFuture<Void> update(Context context, BiFunction<Snapshot, Check, Check> change) {
+  default CompletableFuture<Void> update(
+      Context context, BiFunction<Snapshot, Check, Check> change) {
     return update(context, change, MAX_ATTEMPTS);
   }
 
@@ -63,9 +92,9 @@ record ReportedCheck(String node, String checkId, String service) {
   }
 
   private Optional<Check> find(Snapshot state) {
-    String owner = Ownership.of(state, Ownership.Kind.CHECK, node, checkId).owner();
-    return owner != null && FoldedName.same(owner, service)
-        ? state.first(CatalogTables.CHECK_ID, new NodeScopedId(node, checkId), WatchSet.NONE)
+    String owner = Ownership.of(state, Ownership.Kind.CHECK, node(), checkId()).owner();
+    return owner != null && FoldedName.same(owner, service())
+        ? state.first(CatalogTables.CHECK_ID, new NodeScopedId(node(), checkId()), WatchSet.NONE)
         : Optional.empty();
   }
 }

@@ -33,6 +33,7 @@ import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
 /// The operations on prepared queries. A query without a name may be used by anyone who knows its
 /// id, but only callers with `acl:write` see it in lists. Only these callers see the tokens of
@@ -59,30 +60,35 @@ public final class QueryOperations {
 
   private QueryOperations() {}
 
+  /// A write that stores a query.
+  interface QueryWrite<R extends @Nullable Object> extends Action<R> {
+    PreparedQuery query();
+
+    @Override
+    default Permission permission(Context context) {
+      return to(Access.WRITE, query()).and(SessionPermissions.toUse(context, query().session()));
+    }
+
+    @Override
+    default boolean needsCurrentState(Context context) {
+      return SessionPermissions.needsCurrentState(context, query().session());
+    }
+
+    @Override
+    default List<String> resources() {
+      return resourcesOf(query());
+    }
+  }
+
   /// Creates a query with a new id.
   ///
   /// @param id must be empty
-  public record Create(String id, PreparedQuery query) implements Action<QueryId> {
+  public record Create(String id, PreparedQuery query) implements QueryWrite<QueryId> {
     @Override
     public void validate() {
       if (!id.isEmpty()) {
         throw refused("ID must be empty when creating a new prepared query");
       }
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return to(Access.WRITE, query).and(SessionPermissions.toUse(context, query.session()));
-    }
-
-    @Override
-    public boolean needsCurrentState(Context context) {
-      return SessionPermissions.needsCurrentState(context, query.session());
-    }
-
-    @Override
-    public List<String> resources() {
-      return resourcesOf(query);
     }
 
     @Override
@@ -96,25 +102,10 @@ public final class QueryOperations {
   }
 
   /// Replaces a query. The caller must also be permitted to write the stored one.
-  public record Update(String id, PreparedQuery query) implements Action<Void> {
+  public record Update(String id, PreparedQuery query) implements QueryWrite<Void> {
     @Override
     public void validate() {
       var _ = idForWrite(id);
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return to(Access.WRITE, query).and(SessionPermissions.toUse(context, query.session()));
-    }
-
-    @Override
-    public boolean needsCurrentState(Context context) {
-      return SessionPermissions.needsCurrentState(context, query.session());
-    }
-
-    @Override
-    public List<String> resources() {
-      return resourcesOf(query);
     }
 
     @Override

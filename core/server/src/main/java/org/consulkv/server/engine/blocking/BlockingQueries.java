@@ -101,11 +101,6 @@ public final class BlockingQueries {
     return evaluator;
   }
 
-  /// Like the other overload, for a query that takes little memory.
-  public <R> ParkedQuery ask(BlockingQuery<R> query, long askedIndex, Waiter<R> waiter) {
-    return ask(query, 0, askedIndex, waiter);
-  }
-
   /// Delivers the result on this thread if it is newer than what the client has seen ([#passes]),
   /// otherwise as soon as it is. A long query is always answered later, and a large one that has
   /// just been answered after its pause. A large response may also wait for its turn.

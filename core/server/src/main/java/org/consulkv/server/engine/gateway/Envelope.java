@@ -175,10 +175,6 @@ public record Envelope(
     return with(new Records(audit(), trace(), other));
   }
 
-  public Envelope attempting(@Nullable WriteAttempt other) {
-    return new Envelope(credentials, sender, target, priority, deadline, other, records, executor);
-  }
-
   public Envelope auditedBy(AuditTrail trail) {
     return with(new Records(trail, trace(), records.charge()));
   }

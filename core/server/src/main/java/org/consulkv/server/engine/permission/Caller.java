@@ -37,12 +37,8 @@ public final class Caller {
   /// Authenticates a caller.
   ///
   /// @param resolver returns the current permissions of its token, without blocking
-  /// @throws ApiException if the token does not exist
-  public static Caller of(Supplier<ResolvedToken> resolver, AuditTrail audit) {
-    return of(resolver, audit, CallerId.SYSTEM);
-  }
-
   /// @param address identifies the caller unless it has a token of its own
+  /// @throws ApiException if the token does not exist
   public static Caller of(Supplier<ResolvedToken> resolver, AuditTrail audit, CallerId address) {
     return new Caller(resolver.get(), resolver, audit, address);
   }

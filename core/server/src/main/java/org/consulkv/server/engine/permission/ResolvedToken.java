@@ -27,12 +27,7 @@ public final class ResolvedToken {
 
   /// @param watches everything that was read to find out
   public ResolvedToken(Optional<Token> token, Authorizer authorizer, WatchSet watches) {
-    this(token, authorizer, watches, "");
-  }
-
-  private ResolvedToken(
-      Optional<Token> token, Authorizer authorizer, WatchSet watches, String accessor) {
-    this(token, authorizer, watches, accessor, UNKNOWN_INDEX);
+    this(token, authorizer, watches, "", UNKNOWN_INDEX);
   }
 
   private ResolvedToken(
@@ -58,7 +53,7 @@ public final class ResolvedToken {
 
   /// A token that another agent looked up, with its accessor.
   public static ResolvedToken of(Authorizer authorizer, String accessor) {
-    return new ResolvedToken(Optional.empty(), authorizer, WatchSet.NONE, accessor);
+    return new ResolvedToken(Optional.empty(), authorizer, WatchSet.NONE, accessor, UNKNOWN_INDEX);
   }
 
   /// Returns the permissions of the agent's recovery token: to write to this agent, and to see the
@@ -72,7 +67,8 @@ public final class ResolvedToken {
                 new Rule(Resource.NODE, "", true, Access.READ)),
             false),
         WatchSet.NONE,
-        "agent-recovery");
+        "agent-recovery",
+        UNKNOWN_INDEX);
   }
 
   /// The token; empty if access control is disabled, and for callers without a token before the

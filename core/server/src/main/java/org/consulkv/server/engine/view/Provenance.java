@@ -15,8 +15,7 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 /// @param purgeIndex that of the last purge of a key
 /// @param permissions a hash of the token's rules; 0 if no token was checked
 /// @param expiresInMillis the remaining life of the token; 0 if it does not expire
-/// @param process a random number that the answering server has drawn at its start; 0 from release
-///   2.0
+/// @param process a random number that the answering server has drawn at its start; 0 if unknown
 public record Provenance(
     long cluster,
     long restoreIndex,
@@ -28,29 +27,7 @@ public record Provenance(
     ReplicaStatus.Contact contact,
     long process) {
   public static final Provenance NONE =
-      new Provenance(0, 0, 0, 0, 0, 0, 0, ReplicaStatus.Contact.NONE);
-
-  /// A provenance that names no process.
-  public Provenance(
-      long cluster,
-      long restoreIndex,
-      long stateIndex,
-      long repairIndex,
-      long purgeIndex,
-      long permissions,
-      long expiresInMillis,
-      ReplicaStatus.Contact contact) {
-    this(
-        cluster,
-        restoreIndex,
-        stateIndex,
-        repairIndex,
-        purgeIndex,
-        permissions,
-        expiresInMillis,
-        contact,
-        0);
-  }
+      new Provenance(0, 0, 0, 0, 0, 0, 0, ReplicaStatus.Contact.NONE, 0);
 
   public Provenance withProcess(long other) {
     return new Provenance(

@@ -110,12 +110,12 @@ interface Field<T> {
     }
   }
 
-  /// A whole number.
-  record NumberField<T>(ToLongFunction<T> number) implements Field<T> {
-    private static final Pattern WHOLE = Pattern.compile("[+-]?[0-9]+");
+  /// A value that supports only `==` and `!=`.
+  sealed interface EqualityField<T> extends Field<T> {
+    Predicate<T> equalTo(Match match);
 
     @Override
-    public Predicate<T> matching(Match match, int depth) {
+    default Predicate<T> matching(Match match, int depth) {
       Field.requireEnd(match, depth);
       return switch (match.operator()) {
         case EQUAL -> equalTo(match);
@@ -123,8 +123,14 @@ interface Field<T> {
         default -> throw Field.unsupported(match);
       };
     }
+  }
 
-    private Predicate<T> equalTo(Match match) {
+  /// A whole number.
+  record NumberField<T>(ToLongFunction<T> number) implements EqualityField<T> {
+    private static final Pattern WHOLE = Pattern.compile("[+-]?[0-9]+");
+
+    @Override
+    public Predicate<T> equalTo(Match match) {
       if (!WHOLE.matcher(match.value()).matches()) {
         throw Field.wrongType(match, "a whole number");
       }
@@ -153,18 +159,9 @@ interface Field<T> {
   }
 
   /// A boolean.
-  record FlagField<T>(Predicate<T> flag) implements Field<T> {
+  record FlagField<T>(Predicate<T> flag) implements EqualityField<T> {
     @Override
-    public Predicate<T> matching(Match match, int depth) {
-      Field.requireEnd(match, depth);
-      return switch (match.operator()) {
-        case EQUAL -> equalTo(match);
-        case NOT_EQUAL -> equalTo(match).negate();
-        default -> throw Field.unsupported(match);
-      };
-    }
-
-    private Predicate<T> equalTo(Match match) {
+    public Predicate<T> equalTo(Match match) {
       boolean value;
       try {
         value = GoNumberParser.bool(match.selectorText(), match.value());

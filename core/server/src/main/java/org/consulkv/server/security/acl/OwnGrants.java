@@ -42,23 +42,28 @@ public final class OwnGrants {
 
   private OwnGrants() {}
 
-  /// The policies of the token and of its roles that have these ids.
-  public record Policies(List<String> ids) implements Action<List<Policy>> {
+  /// A read of what the token itself has.
+  interface OwnRead<R> extends Action<R> {
     @Override
-    public Placement placement() {
+    default Placement placement() {
       return Placement.HEALTHY_SERVER;
     }
 
     @Override
-    public Optional<Replication.Data> replicatedData(Context context) {
-      return ofCallersToken(context);
+    default Optional<Replication.Data> replicatedData(Context context) {
+      // A token that this datacenter stores arrives after its policies and roles.
+      return Optional.of(Replication.Data.ACL)
+          .filter(_ -> AclResolver.usesPrimary(context.aclSettings(), context.snapshot()));
     }
 
     @Override
-    public Permission permission(Context context) {
+    default Permission permission(Context context) {
       return Permission.NONE;
     }
+  }
 
+  /// The policies of the token and of its roles that have these ids.
+  public record Policies(List<String> ids) implements OwnRead<List<Policy>> {
     @Override
     public CompletableFuture<List<Policy>> run(Context context) {
       Snapshot state = context.snapshot();
@@ -77,22 +82,7 @@ public final class OwnGrants {
   }
 
   /// The roles of the token that have these ids.
-  public record Roles(List<String> ids) implements Action<List<RoleView>> {
-    @Override
-    public Placement placement() {
-      return Placement.HEALTHY_SERVER;
-    }
-
-    @Override
-    public Optional<Replication.Data> replicatedData(Context context) {
-      return ofCallersToken(context);
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return Permission.NONE;
-    }
-
+  public record Roles(List<String> ids) implements OwnRead<List<RoleView>> {
     @Override
     public CompletableFuture<List<RoleView>> run(Context context) {
       Snapshot state = context.snapshot();
@@ -102,12 +92,6 @@ public final class OwnGrants {
               .map(role -> RoleView.of(state, role))
               .toList());
     }
-  }
-
-  /// A token that this datacenter stores arrives after its policies and roles.
-  private static Optional<Replication.Data> ofCallersToken(Context context) {
-    return Optional.of(Replication.Data.ACL)
-        .filter(_ -> AclResolver.usesPrimary(context.aclSettings(), context.snapshot()));
   }
 
   private static List<AclId> among(Set<AclId> own, List<String> asked) {

@@ -61,7 +61,7 @@ public class SnapshotFuzzTest extends FuzzTarget {
   }
 
   private static Store restore(byte[] file) throws IOException {
-    var store = new Store(16, 1 << 20);
+    var store = new Store(16, 1 << 20, Runnable::run);
     store.restore(new ByteArrayInputStream(file));
     return store;
   }

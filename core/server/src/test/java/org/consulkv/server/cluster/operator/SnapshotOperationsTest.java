@@ -135,7 +135,7 @@ class SnapshotOperationsTest {
             throw failure;
           }
         };
-    var _ = node.server.blockingQueries().ask(new Get(Key.of(key)), askedIndex, waiter);
+    var _ = node.server.blockingQueries().ask(new Get(Key.of(key)), 0, askedIndex, waiter);
   }
 
   @Test
@@ -251,7 +251,8 @@ class SnapshotOperationsTest {
             () ->
                 ResolvedToken.of(
                     in.available() == archive.length ? Authorizer.UNRESTRICTED : nothing),
-            AuditTrail.NONE);
+            AuditTrail.NONE,
+            CallerId.SYSTEM);
 
     var restore =
         node.server

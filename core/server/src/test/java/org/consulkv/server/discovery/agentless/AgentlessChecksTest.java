@@ -246,7 +246,7 @@ class AgentlessChecksTest {
   void refusesTheLossOfAnEarlierRegistration() {
     web.start("a", ZERO);
     var loss =
-        new AgentlessOperations.Heartbeat("a", web.registration("a"), Beat.loss("r", ZERO), 0);
+        new AgentlessOperations.Heartbeat("a", web.registration("a"), Beat.loss("r", ZERO), 0, "");
     web.register(AgentlessServer.ttl("a", ZERO), "10.0.0.1");
     assertThatThrownBy(node.run(loss)::join).hasMessageContaining("replaced");
     assertExpiresAfter(TTL);
@@ -267,13 +267,13 @@ class AgentlessChecksTest {
   void aRestoredCheckExpiresThoughItsRowIsOld() throws IOException {
     web.start("a", ZERO);
     var image = new ByteArrayOutputStream();
-    StateImage.write(web.state(), image);
+    StateImage.write(web.state(), 0, image);
     node.time.advance(ofMinutes(1));
     for (RestoreCommand step :
         List.of(
             new RestoreCommand.Begin(1),
             new RestoreCommand.Chunk(1, 0, Bytes.owning(image.toByteArray())),
-            new RestoreCommand.Commit(1, 1))) {
+            new RestoreCommand.Commit(1, 1, null))) {
       node.server.writes().propose(step).join();
     }
     assertExpiresAfter(TTL);
@@ -294,7 +294,7 @@ class AgentlessChecksTest {
     assertThat(registerWithRoomForOne("a")).isEqualTo(AgentlessOutcome.DONE);
     assertThat(registerWithRoomForOne("b")).isInstanceOf(AgentlessOutcome.TooManyProbes.class);
     assertThat(web.status("b")).isEmpty();
-    node.run(new AgentlessOperations.Deregister("a", "", 0, Duration.ZERO)).join();
+    node.run(new AgentlessOperations.Deregister("a", "", 0, Duration.ZERO, "")).join();
     assertThat(registerWithRoomForOne("b")).isEqualTo(AgentlessOutcome.DONE);
   }
 

@@ -36,7 +36,7 @@ class AgentlessLogTest {
     log.start();
     web.start("a", Duration.ZERO);
     web.send("a", Beat.of(Check.CRITICAL, "http://db/?key=secret is down"));
-    web.node.run(new AgentlessOperations.Deregister("a", "", 0, Duration.ZERO)).join();
+    web.node.run(new AgentlessOperations.Deregister("a", "", 0, Duration.ZERO, "")).join();
     assertThat(lines())
         .map(line -> line.replace("service=a name=web ", "").replace("agentless ", ""))
         .containsExactly(

@@ -69,13 +69,13 @@ final class AgentlessServer {
   }
 
   void send(String id, Beat beat) {
-    node.run(new AgentlessOperations.Heartbeat(id, "", beat, 0)).join();
+    node.run(new AgentlessOperations.Heartbeat(id, "", beat, 0, "")).join();
   }
 
   /// Logs a result directly, as the leader does for a probe.
   void report(String id, String status) {
     var result = new CheckResult(registration(id), status, "");
-    node.server.writes().propose(new AgentlessCommand.Report(List.of(result))).join();
+    node.server.writes().propose(new AgentlessCommand.Report(List.of(result), "")).join();
   }
 
   Optional<String> status(String id) {

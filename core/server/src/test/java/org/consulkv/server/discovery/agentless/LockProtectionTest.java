@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
@@ -63,8 +64,9 @@ class LockProtectionTest {
       var instance = AgentlessServer.instance("a", "10.0.0.2").toBuilder().node(NAME).build();
       return switch (this) {
         case DESTROY -> new SessionOperations.Destroy(session);
-        case DEREGISTER_INSTANCE -> new AgentlessOperations.Deregister("A", "", 0, Duration.ZERO);
-        case DEREGISTER_CHECK -> new AgentlessOperations.Deregister("", "A", 0, Duration.ZERO);
+        case DEREGISTER_INSTANCE ->
+            new AgentlessOperations.Deregister("A", "", 0, Duration.ZERO, "");
+        case DEREGISTER_CHECK -> new AgentlessOperations.Deregister("", "A", 0, Duration.ZERO, "");
         case CATALOG_INSTANCE ->
             new CatalogWrites.Change(new CatalogCommand.Deregister(NAME, "a", ""), false);
         case CATALOG_CHECK ->
@@ -190,7 +192,7 @@ class LockProtectionTest {
   }
 
   private static Action<?> heartbeat(Beat beat) {
-    return new AgentlessOperations.Heartbeat("a", "", beat, 0);
+    return new AgentlessOperations.Heartbeat("a", "", beat, 0, "");
   }
 
   private static Action<?> transaction(TxnOp operation) {
@@ -204,6 +206,6 @@ class LockProtectionTest {
             Rule.exact(Resource.SERVICE, service, WRITE),
             Rule.prefix(Resource.KEY, keys, WRITE));
     ResolvedToken token = ResolvedToken.of(Authorizer.of(rules, false), accessor);
-    return Caller.of(() -> token, AuditTrail.NONE);
+    return Caller.of(() -> token, AuditTrail.NONE, CallerId.SYSTEM);
   }
 }

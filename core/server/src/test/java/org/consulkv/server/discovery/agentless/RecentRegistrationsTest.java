@@ -32,7 +32,7 @@ class RecentRegistrationsTest {
     web.node.time.advance(ofSeconds(5));
     register(ofSeconds(registrationAgeSeconds));
 
-    web.node.run(new Deregister(serviceId, checkId, 0, ofSeconds(2))).join();
+    web.node.run(new Deregister(serviceId, checkId, 0, ofSeconds(2), "")).join();
 
     assertThat(web.status("a").isPresent()).isEqualTo(stays);
   }

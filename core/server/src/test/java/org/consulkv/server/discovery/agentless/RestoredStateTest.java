@@ -26,6 +26,7 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Registrant;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -114,7 +115,12 @@ class RestoredStateTest {
 
   @Test
   void allNodesBelongToThisDatacenter() throws IOException {
-    node.server.writes().propose(AgentlessCommand.Register.ofNode("old")).join();
+    node.server
+        .writes()
+        .propose(
+            new AgentlessCommand.Register(
+                "old", Optional.empty(), List.of(), false, 0, Registrant.UNKNOWN))
+        .join();
     web.start("a", ZERO);
     var far = new Node("", "far", "10.0.0.2", "old", null, null, Locality.NONE, 0, 0);
     node.server

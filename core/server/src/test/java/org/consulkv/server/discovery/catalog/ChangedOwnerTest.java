@@ -123,7 +123,9 @@ class ChangedOwnerTest {
         .server
         .gateway()
         .execute(
-            Envelope.of(Caller.of(() -> ResolvedToken.of(WEB), AuditTrail.NONE), Runnable::run),
+            Envelope.of(
+                Caller.of(() -> ResolvedToken.of(WEB), AuditTrail.NONE, CallerId.SYSTEM),
+                Runnable::run),
             new Action<Void>() {
               @Override
               public Permission permission(Context context) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -61,7 +62,7 @@ class FailCheckTest {
   private void run(Action<Void> operation, String writableNode) {
     var rules =
         Authorizer.of(List.of(new Rule(Resource.NODE, writableNode, false, Access.WRITE)), false);
-    var caller = Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE);
+    var caller = Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE, CallerId.SYSTEM);
     server.server.gateway().execute(Envelope.of(caller, Runnable::run), operation).join();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -58,7 +59,8 @@ class RenamedQueryTest {
             .gateway()
             .execute(
                 Envelope.of(
-                    Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE), Runnable::run),
+                    Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE, CallerId.SYSTEM),
+                    Runnable::run),
                 deleteDuringRename);
     assertThatThrownBy(deleted::join).hasCauseInstanceOf(PermissionDeniedException.class);
   }

@@ -60,7 +60,7 @@ class BlockingQueriesConcurrencyTest {
     }
 
     void ask() {
-      ParkedQuery parked = queries.ask(Get.of(key), seen, this);
+      ParkedQuery parked = queries.ask(Get.of(key), 0, seen, this);
       if (!parked.equals(ParkedQuery.ANSWERED) && random.nextInt(4) == 0) {
         loop.execute(() -> {
           if (random.nextBoolean()) {
@@ -131,7 +131,7 @@ class BlockingQueriesConcurrencyTest {
   @Test
   void areAnsweredWhenTheyStartAfterTheChange() throws Exception {
     Executor loop = loops.getFirst();
-    ParkedQuery first = queries.ask(Get.of("key"), Long.MAX_VALUE, new RecordingWaiter<>(loop));
+    ParkedQuery first = queries.ask(Get.of("key"), 0, Long.MAX_VALUE, new RecordingWaiter<>(loop));
     for (int i = 0; i < LATE; i++) {
       long index = node.store.snapshot().index();
       String value = "value " + i;
@@ -140,7 +140,7 @@ class BlockingQueriesConcurrencyTest {
         Thread.onSpinWait();
       }
       var late = new CompletableFuture<Optional<KvEntry>>();
-      queries.ask(Get.of("key"), index, new Late(loop, late));
+      queries.ask(Get.of("key"), 0, index, new Late(loop, late));
       assertThat(late.get(20, SECONDS)).as("answer %d", i).isPresent();
       assertThat(written.get(20, SECONDS)).isTrue();
     }
@@ -156,10 +156,10 @@ class BlockingQueriesConcurrencyTest {
       node.put("key", "value " + i);
       long index = node.store.snapshot().index();
       Future<ParkedQuery> first =
-          writers.submit(() -> queries.ask(Get.of("key"), index, new RecordingWaiter<>(loop)));
+          writers.submit(() -> queries.ask(Get.of("key"), 0, index, new RecordingWaiter<>(loop)));
       while (!first.isDone()) {
         var late = new CompletableFuture<Optional<KvEntry>>();
-        queries.ask(Get.of("key"), index - 1, new Late(loop, late));
+        queries.ask(Get.of("key"), 0, index - 1, new Late(loop, late));
         assertThat(late.get(20, SECONDS)).as("answer %d", i).isPresent();
       }
       first.get().cancel();
@@ -190,7 +190,7 @@ class BlockingQueriesConcurrencyTest {
         List<ParkedQuery> parked = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
           var asker = new RecordingWaiter<Optional<KvEntry>>(loop);
-          parked.add(queries.ask(Get.of("key" + own.nextInt(KEYS)), Long.MAX_VALUE, asker));
+          parked.add(queries.ask(Get.of("key" + own.nextInt(KEYS)), 0, Long.MAX_VALUE, asker));
           if (parked.size() > 50) {
             parked.remove(own.nextInt(parked.size())).cancel();
           }

@@ -100,7 +100,7 @@ class BlockingQueriesOrderTest {
   private <R> void add(BlockingQuery<R> query, long asked, Gen gen) {
     var asker = new RecordingWaiter<R>(gen.oneOf(loops));
     Indexed<R> before = now(query);
-    waits.add(new Wait<>(query, asked, before, asker, queries.ask(query, asked, asker)));
+    waits.add(new Wait<>(query, asked, before, asker, queries.ask(query, 0, asked, asker)));
   }
 
   private void end(Gen gen) {

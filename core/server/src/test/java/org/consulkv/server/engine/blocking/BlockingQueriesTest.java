@@ -43,7 +43,7 @@ class BlockingQueriesTest {
   @Test
   void answersImmediatelyIfTheIndexHasPassed() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a") - 1, asker);
+    queries.ask(Get.of("a"), 0, indexOf("a") - 1, asker);
     assertThat(values(asker)).containsExactly("1");
     assertThat(queries.parked()).isZero();
   }
@@ -51,7 +51,7 @@ class BlockingQueriesTest {
   @Test
   void waitsForAChangeOfTheKey() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     assertThat(asker.answers).isEmpty();
     node.put("a", "2");
     loop.run();
@@ -62,7 +62,7 @@ class BlockingQueriesTest {
   @Test
   void theWaitOfATraceEndsWithTheChangeAndNotWithTheAnswer() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     long parked = RequestTrace.nowNanos();
     Await.until(() -> RequestTrace.nowNanos() - parked > 1_000_000);
     node.put("a", "2");
@@ -80,7 +80,7 @@ class BlockingQueriesTest {
   void returnsTheSlotsOfEachCaller() {
     node.put("a", "1");
     for (CallerId caller : List.of(NOISY, NOISY, OTHER, NOISY, OTHER, OTHER)) {
-      queries.ask(Get.of("a"), indexOf("a"), new RecordingWaiter<>(loop, caller));
+      queries.ask(Get.of("a"), 0, indexOf("a"), new RecordingWaiter<>(loop, caller));
     }
     node.put("a", "2");
     loop.run();
@@ -90,7 +90,7 @@ class BlockingQueriesTest {
   @Test
   void answersOnTheWaitersEventLoop() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     node.put("a", "2");
     assertThat(asker.answers).isEmpty();
     loop.run();
@@ -100,7 +100,7 @@ class BlockingQueriesTest {
   @Test
   void ignoresChangesOfOtherKeys() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     node.put("b", "1");
     node.put("ab", "1");
     node.put("a/b", "1");
@@ -113,13 +113,13 @@ class BlockingQueriesTest {
   @Test
   void answersWithTheCurrentStateWhenAllWaitsExpire() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     queries.expireAll();
     loop.run();
     assertThat(values(asker)).containsExactly("1");
     assertNobodyWaits();
 
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     assertThat(queries.parked()).isOne();
   }
 
@@ -127,7 +127,7 @@ class BlockingQueriesTest {
   void answersWhenTheKeyIsDeletedOrCreated() {
     node.put("a", "1");
     long first = indexOf("a");
-    queries.ask(Get.of("a"), first, asker);
+    queries.ask(Get.of("a"), 0, first, asker);
     node.delete("a");
     loop.run();
     assertThat(asker.answers).hasSize(1);
@@ -135,7 +135,7 @@ class BlockingQueriesTest {
     long gone = asker.answers.getFirst().index();
     assertThat(gone).isGreaterThan(first);
 
-    queries.ask(Get.of("a"), gone, asker);
+    queries.ask(Get.of("a"), 0, gone, asker);
     assertThat(asker.answers).hasSize(1);
     node.put("a", "2");
     loop.run();
@@ -146,7 +146,7 @@ class BlockingQueriesTest {
   void answersAPrefixOnlyAfterAChangeBelowIt() {
     node.put("dir/a", "1");
     var lister = new RecordingWaiter<List<KvEntry>>(loop);
-    queries.ask(ListUnder.of("dir/"), node.store.snapshot().index(), lister);
+    queries.ask(ListUnder.of("dir/"), 0, node.store.snapshot().index(), lister);
     node.put("dir", "x");
     node.put("dirs/a", "x");
     loop.run();
@@ -160,7 +160,7 @@ class BlockingQueriesTest {
   @Test
   void waitsForAnIndexThatWasNotReachedYet() {
     node.put("a", "1");
-    ParkedQuery parked = queries.ask(Get.of("a"), indexOf("a") + 1000, asker);
+    ParkedQuery parked = queries.ask(Get.of("a"), 0, indexOf("a") + 1000, asker);
     node.put("a", "2");
     loop.run();
     assertThat(asker.answers).isEmpty();
@@ -172,7 +172,7 @@ class BlockingQueriesTest {
   @Test
   void answersOnceWithTheCurrentStateOnExpiry() {
     node.put("a", "1");
-    ParkedQuery parked = queries.ask(Get.of("a"), indexOf("a"), asker);
+    ParkedQuery parked = queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     parked.expire();
     parked.expire();
     parked.cancel();
@@ -186,8 +186,8 @@ class BlockingQueriesTest {
   void neverAnswersACancelledQuery() {
     node.put("a", "1");
     var other = new RecordingWaiter<Optional<KvEntry>>(loop);
-    ParkedQuery parked = queries.ask(Get.of("a"), indexOf("a"), asker);
-    queries.ask(Get.of("a"), indexOf("a"), other);
+    ParkedQuery parked = queries.ask(Get.of("a"), 0, indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), other);
     node.put("a", "2");
     parked.cancel();
     loop.run();
@@ -204,7 +204,7 @@ class BlockingQueriesTest {
     for (int ahead = 0; ahead < 3; ahead++) {
       var one = new RecordingWaiter<Optional<KvEntry>>(loop);
       askers.add(one);
-      queries.ask(Get.of("a"), first + ahead, one);
+      queries.ask(Get.of("a"), 0, first + ahead, one);
     }
     assertThat(queries.groups()).isOne();
     for (int change = 1; change <= 3; change++) {
@@ -223,9 +223,9 @@ class BlockingQueriesTest {
     node.put("a", "1");
     long first = indexOf("a");
     node.put("a", "2");
-    queries.ask(Get.of("a"), indexOf("a"), asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), asker);
     var late = new RecordingWaiter<Optional<KvEntry>>(loop);
-    queries.ask(Get.of("a"), first, late);
+    queries.ask(Get.of("a"), 0, first, late);
     assertThat(values(late)).containsExactly("2");
     assertThat(queries.parked()).isOne();
   }
@@ -241,10 +241,10 @@ class BlockingQueriesTest {
             Runnable::run,
             2,
             new Account(64 << 20));
-    few.ask(Get.of("a"), 1000, asker);
-    few.ask(Get.of("b"), 1000, asker);
-    assertThatThrownBy(() -> few.ask(Get.of("a"), 1000, asker)).isInstanceOf(ApiException.class);
-    assertThatThrownBy(() -> few.ask(Get.of("c"), 1000, asker)).isInstanceOf(ApiException.class);
+    few.ask(Get.of("a"), 0, 1000, asker);
+    few.ask(Get.of("b"), 0, 1000, asker);
+    assertThatThrownBy(() -> few.ask(Get.of("a"), 0, 1000, asker)).isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> few.ask(Get.of("c"), 0, 1000, asker)).isInstanceOf(ApiException.class);
     assertThat(few.parked()).isEqualTo(2);
     assertThat(few.groups()).isEqualTo(2);
   }
@@ -308,7 +308,7 @@ class BlockingQueriesTest {
     for (int i = 0; i < 1000; i++) {
       var one = new RecordingWaiter<Optional<KvEntry>>(loop);
       askers.add(one);
-      queries.ask(Get.of("a"), indexOf("a"), one);
+      queries.ask(Get.of("a"), 0, indexOf("a"), one);
     }
     node.put("a", "2");
     loop.run();
@@ -322,7 +322,7 @@ class BlockingQueriesTest {
   @Test
   void answersAllWaitersWhenTheStateIsRestored() {
     node.put("a", "1");
-    queries.ask(Get.of("a"), indexOf("a") + 1000, asker);
+    queries.ask(Get.of("a"), 0, indexOf("a") + 1000, asker);
 
     restore(image());
     loop.run();
@@ -339,12 +339,12 @@ class BlockingQueriesTest {
     long seen = indexOf("a");
     restore(image);
 
-    queries.ask(Get.of("a"), seen, asker);
+    queries.ask(Get.of("a"), 0, seen, asker);
 
     assertThat(values(asker)).containsExactly("old");
     long answered = asker.answers.getFirst().index();
     assertThat(answered).isGreaterThan(seen);
-    queries.ask(Get.of("a"), answered, asker);
+    queries.ask(Get.of("a"), 0, answered, asker);
     assertThat(queries.parked()).as("the next request waits").isOne();
   }
 
@@ -360,7 +360,7 @@ class BlockingQueriesTest {
           }
           return Get.of("a").evaluate(snapshot, watches);
         };
-    ParkedQuery parked = queries.ask(query, indexOf("a"), asker);
+    ParkedQuery parked = queries.ask(query, 0, indexOf("a"), asker);
 
     fails.set(true);
     switch (cause) {
@@ -390,8 +390,8 @@ class BlockingQueriesTest {
         new RecordingWaiter<Optional<KvEntry>>(_ -> {
           throw new RejectedExecutionException();
         });
-    own.ask(Get.of("a"), indexOf("a"), asker);
-    own.ask(Get.of("a"), indexOf("a"), orphan);
+    own.ask(Get.of("a"), 0, indexOf("a"), asker);
+    own.ask(Get.of("a"), 0, indexOf("a"), orphan);
 
     node.put("a", "2");
     loop.run();
@@ -409,7 +409,7 @@ class BlockingQueriesTest {
           evaluations.incrementAndGet();
           return Get.of("a").evaluate(snapshot, watches);
         };
-    queries.ask(query, 1000, asker).cancel();
+    queries.ask(query, 0, 1000, asker).cancel();
 
     node.put("a", "1");
     loop.run();
@@ -427,7 +427,7 @@ class BlockingQueriesTest {
             Runnable::run,
             1,
             new Account(100_000));
-    ParkedQuery first = few.ask(Get.of("a"), 1000, asker);
+    ParkedQuery first = few.ask(Get.of("a"), 0, 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
     first.cancel();
@@ -455,15 +455,15 @@ class BlockingQueriesTest {
           return snapshot.indexed(1, Optional.empty());
         };
 
-    assertThatThrownBy(() -> few.ask(many, 1000, asker)).hasMessageContaining("Too many long");
+    assertThatThrownBy(() -> few.ask(many, 0, 1000, asker)).hasMessageContaining("Too many long");
   }
 
   @Test
   void keepsAWaiterWaitingWhenALaterOneHasALowerIndex() {
     node.put("a", "1");
     var later = new RecordingWaiter<Optional<KvEntry>>(loop);
-    queries.ask(Get.of("a"), indexOf("a") + 1000, asker);
-    queries.ask(Get.of("a"), indexOf("a"), later);
+    queries.ask(Get.of("a"), 0, indexOf("a") + 1000, asker);
+    queries.ask(Get.of("a"), 0, indexOf("a"), later);
 
     node.put("a", "2");
     loop.run();
@@ -477,7 +477,7 @@ class BlockingQueriesTest {
     node.put("a", "1");
     List<ParkedQuery> parked = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      parked.add(queries.ask(Get.of("a"), 1000, asker));
+      parked.add(queries.ask(Get.of("a"), 0, 1000, asker));
     }
 
     parked.get(0).expire();
@@ -500,13 +500,13 @@ class BlockingQueriesTest {
           @Override
           public Indexed<Optional<KvEntry>> evaluate(Snapshot snapshot, WatchSet watches) {
             if (first.getAndSet(false)) {
-              queries.ask(this, seen, other);
+              queries.ask(this, 0, seen, other);
             }
             return Get.of("a").evaluate(snapshot, watches);
           }
         };
 
-    queries.ask(query, seen, asker);
+    queries.ask(query, 0, seen, asker);
     assertThat(queries.parked()).isEqualTo(2);
     node.put("a", "2");
     loop.run();
@@ -529,7 +529,7 @@ class BlockingQueriesTest {
   private void restore(byte[] image) {
     node.server.writes().propose(new RestoreCommand.Begin(1)).join();
     node.server.writes().propose(new RestoreCommand.Chunk(1, 0, Bytes.owning(image))).join();
-    node.server.writes().propose(new RestoreCommand.Commit(1, 1)).join();
+    node.server.writes().propose(new RestoreCommand.Commit(1, 1, null)).join();
   }
 
   private void assertNobodyWaits() {

@@ -88,7 +88,7 @@ class LargeResultShareTest {
 
     final void ask() {
       askedInState = store.snapshot().index();
-      parked = queries.ask(query, index, this);
+      parked = queries.ask(query, 0, index, this);
     }
 
     @Override
@@ -277,7 +277,7 @@ class LargeResultShareTest {
     write();
     time.advance(Duration.ZERO);
     var waiter = new RecordingWaiter<Body>(loops.getFirst());
-    queries.ask(query(BYTES), 1, waiter);
+    queries.ask(query(BYTES), 0, 1, waiter);
     int before = evaluations;
 
     time.advance(hundredSends.multipliedBy(3));
@@ -292,7 +292,7 @@ class LargeResultShareTest {
     List<RecordingWaiter<Body>> waiters = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       waiters.add(new RecordingWaiter<>(loops.getFirst()));
-      queries.ask(query(BYTES), index - 1, waiters.getLast());
+      queries.ask(query(BYTES), 0, index - 1, waiters.getLast());
     }
     assertThat(waiters).filteredOn(waiter -> !waiter.answers.isEmpty()).hasSize(1);
 
@@ -312,7 +312,7 @@ class LargeResultShareTest {
         case 2 -> watchers.add(new Watcher(all.get(gen.below(all.size())), gen.below(2)));
         default ->
             queries
-                .ask(all.get(gen.below(all.size())), 1, new RecordingWaiter<>(new Loop()))
+                .ask(all.get(gen.below(all.size())), 0, 1, new RecordingWaiter<>(new Loop()))
                 .cancel();
       }
     }

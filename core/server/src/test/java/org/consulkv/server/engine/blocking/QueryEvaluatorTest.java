@@ -86,13 +86,13 @@ class QueryEvaluatorTest {
 
   @Test
   void answersALongQueryOutsideTheEventLoop() {
-    queries.ask(new Visiting(100_000), 0, waiter);
+    queries.ask(new Visiting(100_000), 0, 0, waiter);
     assertAnswersOnlyThroughTheOtherThread();
   }
 
   @Test
   void refreshesALongQueryOutsideTheEventLoop() {
-    queries.ask(new Visiting(100_000), 1, waiter);
+    queries.ask(new Visiting(100_000), 0, 1, waiter);
     otherThread.run();
     write();
     assertAnswersOnlyThroughTheOtherThread();
@@ -100,7 +100,7 @@ class QueryEvaluatorTest {
 
   @Test
   void expiresALongQueryOutsideTheEventLoop() {
-    ParkedQuery parked = queries.ask(new Visiting(100_000), 1, waiter);
+    ParkedQuery parked = queries.ask(new Visiting(100_000), 0, 1, waiter);
     otherThread.run();
     parked.expire();
     assertAnswersOnlyThroughTheOtherThread();
@@ -108,20 +108,20 @@ class QueryEvaluatorTest {
 
   @Test
   void expiresALongQueryBeforeItsFirstEvaluation() {
-    queries.ask(new Visiting(100_000), 1, waiter).expire();
+    queries.ask(new Visiting(100_000), 0, 1, waiter).expire();
     assertAnswersOnlyThroughTheOtherThread();
   }
 
   @Test
   void doesNotParkALongQueryThatWasCancelled() {
-    queries.ask(new Visiting(100_000), 1, waiter).cancel();
+    queries.ask(new Visiting(100_000), 0, 1, waiter).cancel();
     otherThread.run();
     assertThat(queries.parked()).isZero();
   }
 
   @Test
   void refusesAQueryWhoseResultCannotFitIntoMemory() {
-    queries.ask(new Visiting(Runtime.getRuntime().maxMemory()), 0, waiter);
+    queries.ask(new Visiting(Runtime.getRuntime().maxMemory()), 0, 0, waiter);
     otherThread.run();
     loop.run();
     assertThat(waiter.failures).singleElement().asString().contains("ask for less");
@@ -129,7 +129,7 @@ class QueryEvaluatorTest {
 
   @Test
   void endsTheWaitOfALongQueryThatIsCancelledAfterItsFirstEvaluation() {
-    ParkedQuery parked = queries.ask(new Visiting(100_000), 1, waiter);
+    ParkedQuery parked = queries.ask(new Visiting(100_000), 0, 1, waiter);
     otherThread.run();
     assertThat(queries.parked()).isOne();
 
@@ -146,7 +146,7 @@ class QueryEvaluatorTest {
           return new Visiting(0).evaluate(snapshot, watches);
         };
 
-    queries.ask(slow, 0, waiter);
+    queries.ask(slow, 0, 0, waiter);
 
     assertAnswersOnlyThroughTheOtherThread();
   }
@@ -203,7 +203,7 @@ class QueryEvaluatorTest {
             otherThread,
             100,
             new Account(1));
-    ParkedQuery parked = few.ask(new Visiting(100_000), 1, waiter);
+    ParkedQuery parked = few.ask(new Visiting(100_000), 0, 1, waiter);
     otherThread.run();
     for (int i = 0; i < 5; i++) {
       var _ = few.evaluator().supply(CallerId.SYSTEM, 0, () -> true);

@@ -55,7 +55,7 @@ class QueryGroupTest {
 
   private RecordingWaiter<Long> ask(BlockingQuery<Long> query, long index) {
     var waiter = new RecordingWaiter<Long>(loop);
-    queries.ask(query, index, waiter);
+    queries.ask(query, 0, index, waiter);
     return waiter;
   }
 
@@ -158,13 +158,13 @@ class QueryGroupTest {
     long index = write();
     BlockingQuery<Long> first = watching(1_000);
     BlockingQuery<Long> second = watching(1_000);
-    limited.ask(first, index - 1, new RecordingWaiter<>(loop));
-    limited.ask(first, index, new RecordingWaiter<>(loop));
+    limited.ask(first, 0, index - 1, new RecordingWaiter<>(loop));
+    limited.ask(first, 0, index, new RecordingWaiter<>(loop));
     var behind = new RecordingWaiter<Long>(loop);
-    limited.ask(second, index - 1, behind);
+    limited.ask(second, 0, index - 1, behind);
 
     assertThat(behind.answers).hasSize(1);
-    assertThatThrownBy(() -> limited.ask(second, index, new RecordingWaiter<>(loop)))
+    assertThatThrownBy(() -> limited.ask(second, 0, index, new RecordingWaiter<>(loop)))
         .hasMessageContaining("Too many long blocking queries");
   }
 
@@ -188,7 +188,7 @@ class QueryGroupTest {
       switch (gen.below(5)) {
         case 0 -> latest = write();
         case 1 -> advance(Duration.ofMillis(gen.below(150)));
-        case 2 -> queries.ask(large, index, new RecordingWaiter<>(loop)).cancel();
+        case 2 -> queries.ask(large, 0, index, new RecordingWaiter<>(loop)).cancel();
         default -> all.add(new Asked(ask(large, index), index, latest));
       }
     }

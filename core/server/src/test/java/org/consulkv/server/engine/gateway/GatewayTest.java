@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.TestServer;
@@ -72,7 +73,7 @@ class GatewayTest {
   }
 
   private Caller caller(String prefix, Access access) {
-    return Caller.of(() -> token(prefix, access), audit);
+    return Caller.of(() -> token(prefix, access), audit, CallerId.SYSTEM);
   }
 
   private <R extends @Nullable Object> CompletableFuture<R> run(Caller caller, Action<R> action) {
@@ -142,7 +143,8 @@ class GatewayTest {
   void resolvesTheTokenAgainAfterWaitingForTheCurrentState() {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     node.log.lead(false);
-    CompletableFuture<String> result = run(Caller.of(token::get, audit), new Touch("a/1", true));
+    CompletableFuture<String> result =
+        run(Caller.of(token::get, audit, CallerId.SYSTEM), new Touch("a/1", true));
     assertThat(result).isNotDone();
 
     token.set(token("b/", Access.WRITE));
@@ -158,7 +160,9 @@ class GatewayTest {
   void runsNoOperationWithPermissionsFromBeforeAWaitOfTheFrontEnd() {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     Admitted admitted =
-        gateway.admit(Envelope.of(Caller.of(token::get, audit), Runnable::run)).join();
+        gateway
+            .admit(Envelope.of(Caller.of(token::get, audit, CallerId.SYSTEM), Runnable::run))
+            .join();
     assertThat(
             gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT).join().valueHere())
         .isEqualTo("a/1");
@@ -176,7 +180,8 @@ class GatewayTest {
   void authorizesAPostponedRequestAgain() {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     var work = new CompletableFuture<Boolean>();
-    CompletableFuture<Boolean> answer = postponeUntil(work, Caller.of(token::get, audit));
+    CompletableFuture<Boolean> answer =
+        postponeUntil(work, Caller.of(token::get, audit, CallerId.SYSTEM));
     assertThat(answer).isNotDone();
 
     token.set(token("b/", Access.WRITE));
@@ -318,7 +323,7 @@ class GatewayTest {
             null,
             0,
             0);
-    assertThat(node.log.propose(CommandCodec.encode(new SessionCommand.Create(session))).join())
+    assertThat(node.log.propose(CommandCodec.encode(new SessionCommand.Create(session, ""))).join())
         .isInstanceOf(SessionOutcome.Created.class);
     node.time.advance(Duration.ofSeconds(1));
     assertThat(destroyed)

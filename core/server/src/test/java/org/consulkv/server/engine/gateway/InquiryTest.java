@@ -44,7 +44,18 @@ class InquiryTest {
   }
 
   private <R extends @Nullable Object> CompletableFuture<R> run(WriteAttempt as, Action<R> action) {
-    return node.server.gateway().execute(Envelope.ofSystem().attempting(as), action);
+    var system = Envelope.ofSystem();
+    var envelope =
+        new Envelope(
+            system.credentials(),
+            system.sender(),
+            system.target(),
+            system.priority(),
+            system.deadline(),
+            as,
+            system.records(),
+            system.executor());
+    return node.server.gateway().execute(envelope, action);
   }
 
   private static void assertRefused(CompletableFuture<?> result, long nextTerm) {

@@ -6,6 +6,7 @@ import static org.consulkv.server.engine.gateway.GatewayTest.assertRedirected;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Startup;
 import org.consulkv.ports.Startup.Phase;
@@ -87,7 +88,10 @@ class MissingStateTest {
   @Test
   void deniesNoReadUntilALeaderHasConfirmedItsState() {
     Caller powerless =
-        Caller.of(() -> ResolvedToken.of(Authorizer.of(List.of(), false)), AuditTrail.NONE);
+        Caller.of(
+            () -> ResolvedToken.of(Authorizer.of(List.of(), false)),
+            AuditTrail.NONE,
+            CallerId.SYSTEM);
     enter(Phase.LOADED);
     assertThat(staleRead(Envelope.of(powerless, Runnable::run)).exceptionNow())
         .isInstanceOf(UnusableStateException.class);

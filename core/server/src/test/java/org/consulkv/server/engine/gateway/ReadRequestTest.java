@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -145,7 +146,8 @@ class ReadRequestTest {
               authentications.incrementAndGet();
               return ResolvedToken.of(rules.get());
             },
-            AuditTrail.NONE);
+            AuditTrail.NONE,
+            CallerId.SYSTEM);
     node.log.lead(false);
     node.server
         .gateway()
@@ -169,7 +171,8 @@ class ReadRequestTest {
               var _ = KvQueries.get(node.store.snapshot(), watches, Key.of("token"));
               return new ResolvedToken(Optional.empty(), rules.get(), watches);
             },
-            AuditTrail.NONE);
+            AuditTrail.NONE,
+            CallerId.SYSTEM);
     return node.server
         .gateway()
         .read(
@@ -180,7 +183,8 @@ class ReadRequestTest {
 
   private CompletableFuture<Indexed<List<String>>> await() {
     node.put("a", "1");
-    Caller caller = Caller.of(() -> ResolvedToken.of(rules.get()), AuditTrail.NONE);
+    Caller caller =
+        Caller.of(() -> ResolvedToken.of(rules.get()), AuditTrail.NONE, CallerId.SYSTEM);
     return node.server
         .gateway()
         .read(

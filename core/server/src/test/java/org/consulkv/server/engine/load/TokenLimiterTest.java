@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.LoadOperations;
@@ -293,6 +294,6 @@ class TokenLimiterTest {
         Token.of(new AclId(new UUID(7, id)), "secret" + id, "", Grants.NONE, Instant.EPOCH);
     node.server.writes().propose(new AclCommand.Create(token)).join();
     var resolved = new ResolvedToken(Optional.of(token), Authorizer.UNRESTRICTED, WatchSet.NONE);
-    return Caller.of(() -> resolved, AuditTrail.NONE);
+    return Caller.of(() -> resolved, AuditTrail.NONE, CallerId.SYSTEM);
   }
 }

@@ -139,7 +139,8 @@ class CommandCostTest {
   private Command report(String id, String status) {
     AgentlessCheck check =
         node.store.snapshot().first(AgentlessCheck.ID, id, WatchSet.NONE).orElseThrow();
-    return new AgentlessCommand.Report(List.of(new CheckResult(check.registration(), status, "")));
+    return new AgentlessCommand.Report(
+        List.of(new CheckResult(check.registration(), status, "")), "");
   }
 
   @Test

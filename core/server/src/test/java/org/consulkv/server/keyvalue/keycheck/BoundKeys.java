@@ -111,9 +111,9 @@ final class BoundKeys {
 
   void saveAndRestore() throws IOException {
     var image = new ByteArrayOutputStream();
-    StateImage.write(node.store.snapshot(), image);
+    StateImage.write(node.store.snapshot(), 0, image);
     propose(new RestoreCommand.Begin(1));
     propose(new RestoreCommand.Chunk(1, 0, Bytes.owning(image.toByteArray())));
-    propose(new RestoreCommand.Commit(1, 1));
+    propose(new RestoreCommand.Commit(1, 1, null));
   }
 }

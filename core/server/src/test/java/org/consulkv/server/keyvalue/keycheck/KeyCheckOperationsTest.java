@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.server.discovery.checks.Assignment;
@@ -50,7 +51,9 @@ class KeyCheckOperationsTest {
         List.of(
             Rule.exact(Resource.NODE, BoundKeys.NODE, Access.WRITE),
             Rule.exact(Resource.KEY, "open", Access.READ));
-    Caller agent = Caller.of(() -> ResolvedToken.of(Authorizer.of(rules, false)), AuditTrail.NONE);
+    Caller agent =
+        Caller.of(
+            () -> ResolvedToken.of(Authorizer.of(rules, false)), AuditTrail.NONE, CallerId.SYSTEM);
     var read = new KeyCheckOperations.Assigned(BoundKeys.NODE, 0, "");
 
     assertThat(

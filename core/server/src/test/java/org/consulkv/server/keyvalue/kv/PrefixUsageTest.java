@@ -3,6 +3,7 @@ package org.consulkv.server.keyvalue.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -41,7 +42,7 @@ class PrefixUsageTest {
             new Rule(Resource.KEY, "a/secret/", true, Access.DENY));
     ResolvedToken token = ResolvedToken.of(Authorizer.of(rules, false));
 
-    assertThat(usage(Caller.of(() -> token, AuditTrail.NONE), "", 100))
+    assertThat(usage(Caller.of(() -> token, AuditTrail.NONE, CallerId.SYSTEM), "", 100))
         .isEqualTo(new Report(1, 8, false, List.of(row("a/", 1, 8))));
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.query.QueryOperations;
@@ -226,7 +227,7 @@ class SessionPermissionsTest {
 
   private static Caller caller(String accessor, Rule... rules) {
     ResolvedToken token = ResolvedToken.of(Authorizer.of(List.of(rules), false), accessor);
-    return Caller.of(() -> token, AuditTrail.NONE);
+    return Caller.of(() -> token, AuditTrail.NONE, CallerId.SYSTEM);
   }
 
   private static Rule service(String name) {

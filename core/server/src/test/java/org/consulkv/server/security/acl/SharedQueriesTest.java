@@ -57,7 +57,7 @@ class SharedQueriesTest {
     for (int i = 0; i < 10; i++) {
       Token token = server.token("p" + i, "key_prefix \"app/\" { policy = \"read\" }");
       Authorizer authorizer = server.resolver.resolve(server.state(), token.secret()).authorizer();
-      blocking.ask(new Keys(authorizer), server.state().index(), waiter());
+      blocking.ask(new Keys(authorizer), 0, server.state().index(), waiter());
     }
     assertThat(blocking.parked()).isEqualTo(10);
     assertThat(blocking.groups()).isEqualTo(1);
