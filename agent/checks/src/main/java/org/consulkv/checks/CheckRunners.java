@@ -57,27 +57,6 @@ public final class CheckRunners implements AutoCloseable {
     ProberFactory open(Supplier<CheckTls> tls, Clock clock, boolean remoteOnly);
   }
 
-  /// Runs real probes.
-  ///
-  /// @param tls read again for every connection
-  public CheckRunners(
-      CheckSettings settings,
-      Clock clock,
-      Timers timers,
-      RandomSource randomSource,
-      AliasSource aliases,
-      CheckListener listener,
-      Supplier<CheckTls> tls) {
-    this(
-        settings,
-        clock,
-        timers,
-        randomSource,
-        aliases,
-        listener,
-        Probers.SYSTEM.open(tls, clock, false));
-  }
-
   public CheckRunners(
       CheckSettings settings,
       Clock clock,

@@ -34,10 +34,6 @@ final class SystemProberFactory implements ProberFactory {
       new DockerHost(System.getenv().getOrDefault("DOCKER_HOST", ""));
   private @Nullable ProbeNetwork network;
 
-  SystemProberFactory(Supplier<CheckTls> tls, Clock clock) {
-    this(tls, clock, false);
-  }
-
   /// @param remoteOnly see [CheckRunners.Probers#open]
   SystemProberFactory(Supplier<CheckTls> tls, Clock clock, boolean remoteOnly) {
     this.remoteOnly = remoteOnly;

@@ -25,7 +25,8 @@ public final class SingleProbe implements AutoCloseable {
           return 0;
         }
       };
-  private final SystemProberFactory probers = new SystemProberFactory(() -> CheckTls.SYSTEM, clock);
+  private final SystemProberFactory probers =
+      new SystemProberFactory(() -> CheckTls.SYSTEM, clock, false);
 
   /// Sets the time with which certificates are compared.
   public void setNow(Instant instant) {

@@ -161,7 +161,7 @@ final class FakeAgent implements Agent {
             randomSource,
             AliasSource.NONE,
             local,
-            () -> CheckTls.SYSTEM);
+            CheckRunners.Probers.SYSTEM.open(() -> CheckTls.SYSTEM, clock, false));
     registrations =
         new Registrations(
             local, runners, CheckSettings.DEFAULT, Optional.empty(), clock, timers, Runnable::run);

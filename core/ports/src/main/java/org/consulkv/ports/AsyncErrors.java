@@ -1,5 +1,6 @@
 package org.consulkv.ports;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,12 @@ public final class AsyncErrors {
     } catch (RuntimeException | Error e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /// Returns the results of all futures in their order, or the failure of one, when all have ended.
+  public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
   }
 
   /// Like [CompletableFuture#whenComplete], but reports an exception of the callback.

@@ -51,7 +51,7 @@ class LocalOverlayTest {
           random,
           (_, _, _) -> () -> {},
           state,
-          () -> CheckTls.SYSTEM);
+          CheckRunners.Probers.SYSTEM.open(() -> CheckTls.SYSTEM, time, false));
   private final Registrations registrations =
       new Registrations(
           state, runners, CheckSettings.DEFAULT, Optional.empty(), time, time, Runnable::run);

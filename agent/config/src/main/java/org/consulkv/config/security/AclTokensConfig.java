@@ -20,7 +20,6 @@ public record AclTokensConfig(
     String configFileRegistration,
     String dns,
     String replication) {
-  public static final AclTokensConfig NONE = of(ConfigValues.defaults());
 
   static AclTokensConfig of(ConfigValues values) {
     return new AclTokensConfig(

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
@@ -166,20 +167,15 @@ final class ConfigDecoder {
 
   /// Decodes blocks such as `sink "name" { … }`. Their settings have the paths `path.name.key`.
   private Optional<Map<String, Settings>> namedBlocks(String path, KeySpec spec, SyntaxNode node) {
-    Map<String, Settings> all = new LinkedHashMap<>();
-    List<SyntaxNode> parts = node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
-    for (SyntaxNode part : parts) {
-      if (!(part instanceof SyntaxNode.Fields(var fields, _))) {
-        notACollection(path, "a block", part);
-        return Optional.empty();
-      }
-      for (SyntaxNode.Field field : fields) {
-        Settings settings = new Settings();
-        nested(path + "." + field.name(), spec, field.value(), settings);
-        all.put(field.name(), settings);
-      }
-    }
-    return Optional.of(all);
+    return entries(
+        path,
+        "a block",
+        node,
+        field -> {
+          Settings settings = new Settings();
+          nested(path + "." + field.name(), spec, field.value(), settings);
+          return Optional.of(settings);
+        });
   }
 
   /// Consul accepts a list with one element for a single value, because HCL produces such lists.
@@ -250,16 +246,28 @@ final class ConfigDecoder {
   }
 
   private Optional<Map<String, String>> map(String path, SyntaxNode node) {
-    Map<String, String> all = new LinkedHashMap<>();
+    return entries(
+        path,
+        "a block of strings",
+        node,
+        field -> text(path + "[" + field.name() + "]", field.value()));
+  }
+
+  /// Decodes the fields of a block, or of a list of blocks.
+  private <T> Optional<Map<String, T>> entries(
+      String path,
+      String wanted,
+      SyntaxNode node,
+      Function<SyntaxNode.Field, Optional<T>> decoder) {
+    Map<String, T> all = new LinkedHashMap<>();
     List<SyntaxNode> parts = node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
     for (SyntaxNode part : parts) {
       if (!(part instanceof SyntaxNode.Fields(var fields, _))) {
-        notACollection(path, "a block of strings", part);
+        notACollection(path, wanted, part);
         return Optional.empty();
       }
       for (SyntaxNode.Field field : fields) {
-        text(path + "[" + field.name() + "]", field.value())
-            .ifPresent(value -> all.put(field.name(), value));
+        decoder.apply(field).ifPresent(value -> all.put(field.name(), value));
       }
     }
     return Optional.of(all);

@@ -1,6 +1,7 @@
 package org.consulkv.config.source;
 
 import java.util.List;
+import org.consulkv.base.text.ErrorList;
 
 /// An invalid configuration. The message is shown to the operator as it is.
 public final class ConfigException extends RuntimeException {
@@ -39,11 +40,7 @@ public final class ConfigException extends RuntimeException {
 
   /// Several errors of one source, formatted like Consul's.
   static ConfigException of(String source, List<String> errors) {
-    StringBuilder text = new StringBuilder();
-    text.append(errors.size()).append(errors.size() == 1 ? " error" : " errors");
-    text.append(" occurred:");
-    errors.forEach(error -> text.append("\n\t* ").append(error));
-    return unparsable(source, text.append("\n\n").toString());
+    return unparsable(source, ErrorList.text(errors.size(), errors));
   }
 
   /// Returns this error with a next step.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.ErrorList;
 import org.consulkv.environment.AgentException;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.swim.Address;
@@ -114,11 +115,7 @@ final class JoinAttempt {
   }
 
   private AgentException failure() {
-    StringBuilder text = new StringBuilder();
-    text.append(failures.size()).append(failures.size() == 1 ? " error" : " errors");
-    text.append(" occurred:\n");
-    failures.forEach(failure -> text.append("\t* ").append(failure).append('\n'));
-    String message = text.append('\n').toString();
+    String message = ErrorList.text(failures.size(), failures);
     return keyMismatch == null
         ? new AgentException(message)
         : new AgentException(message, keyMismatch);

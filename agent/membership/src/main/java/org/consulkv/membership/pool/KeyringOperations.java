@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.ErrorList;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Permission;
@@ -51,12 +52,7 @@ public interface KeyringOperations {
     if (errors.isEmpty()) {
       return reports;
     }
-    throw ApiException.refused(
-        errors.size()
-            + (errors.size() == 1 ? " error" : " errors")
-            + " occurred:\n\t* "
-            + String.join("\n\t* ", errors)
-            + "\n\n");
+    throw ApiException.refused(ErrorList.text(errors.size(), errors));
   }
 
   /// The answers of the members of one pool. Its maps are sorted.

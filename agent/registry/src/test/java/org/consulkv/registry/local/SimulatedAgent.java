@@ -102,7 +102,7 @@ public final class SimulatedAgent {
                 false,
                 time),
             state,
-            () -> CheckTls.SYSTEM);
+            CheckRunners.Probers.SYSTEM.open(() -> CheckTls.SYSTEM, time, false));
     registrations =
         new Registrations(
             state, runners, CheckSettings.DEFAULT, directory, time, time, Runnable::run);

@@ -9,26 +9,25 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.DurableLog;
+import org.consulkv.ports.ForwardingLog;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
-import org.consulkv.ports.LogHealth;
-import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
-import org.consulkv.ports.ReplicatedLog;
 
 /// The log of a server that may have to bootstrap a cluster. On the server that starts the cluster,
 /// it accepts commands only when `bootstrap_expect` servers have a vote. So no write is
 /// acknowledged by a cluster that does not survive the bootstrap.
 ///
 /// Threading: thread-safe; one lock guards changes and serializes listeners.
-public final class BootstrapLog<R> implements ReplicatedLog<R> {
+public final class BootstrapLog<R> extends ForwardingLog<R> {
   private final DurableLog<R> log;
   private final List<LeadershipListener> listeners = new ArrayList<>();
   private volatile boolean serves;
   private boolean leads;
 
   private BootstrapLog(DurableLog<R> log, boolean serves) {
+    super(log);
     this.log = log;
     this.serves = serves;
   }
@@ -107,23 +106,8 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public Duration timeWithoutLeader(long afterTerm, long term) {
-    return log.timeWithoutLeader(afterTerm, term);
-  }
-
-  @Override
   public Duration lastContact() {
     return serves ? log.lastContact() : Duration.ZERO;
-  }
-
-  @Override
-  public long appliedIndex() {
-    return log.appliedIndex();
-  }
-
-  @Override
-  public CompletableFuture<Void> reached(long index) {
-    return log.reached(index);
   }
 
   @Override
@@ -132,30 +116,5 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
     if (serves && leads) {
       AsyncErrors.reporting(() -> listener.leads(true)).run();
     }
-  }
-
-  @Override
-  public void onLeaderReady(Runnable listener) {
-    log.onLeaderReady(listener);
-  }
-
-  @Override
-  public CompletableFuture<Void> compact() {
-    return log.compact();
-  }
-
-  @Override
-  public LogHealth health() {
-    return log.health();
-  }
-
-  @Override
-  public LogMembership membership() {
-    return log.membership();
-  }
-
-  @Override
-  public void close() {
-    log.close();
   }
 }

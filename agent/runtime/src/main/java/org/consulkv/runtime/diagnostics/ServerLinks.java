@@ -61,7 +61,7 @@ public record ServerLinks(
 
   /// Tries the server port with a call, which includes TLS, and the gossip port with a connection.
   CompletableFuture<List<Link>> probe(Duration timeout) {
-    return all(others().stream().map(server -> probe(server, timeout)).toList());
+    return AsyncErrors.all(others().stream().map(server -> probe(server, timeout)).toList());
   }
 
   CompletableFuture<List<ServerDiagnostics>> examine(String token, Duration timeout) {
@@ -87,7 +87,7 @@ public record ServerLinks(
       Duration timeout,
       BiFunction<String, R, T> answered,
       BiFunction<String, String, T> failed) {
-    return all(
+    return AsyncErrors.all(
         others().stream()
             .map(server ->
                 callVerified(server, method, request, timeout)
@@ -98,7 +98,7 @@ public record ServerLinks(
 
   /// Whether TLS refuses a server for the dates of its certificate.
   CompletableFuture<Boolean> anyCertificateExpired(Duration timeout) {
-    return all(others().stream().map(server -> callError(server, timeout)).toList())
+    return AsyncErrors.all(others().stream().map(server -> callError(server, timeout)).toList())
         .thenApply(errors -> errors.stream().anyMatch(it -> it.fault().equals(EXPIRED)));
   }
 
@@ -203,10 +203,5 @@ public record ServerLinks(
     return cause instanceof RpcException call
         ? call.problem()
         : Objects.requireNonNullElse(cause.getMessage(), "the connection failed");
-  }
-
-  private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consulkv.config.api.WatchConfig;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertWatch;
@@ -85,7 +86,6 @@ public final class WatchProbe {
                       new AlertWatch(
                           watch.name(), token, problem, Optional.ofNullable(watch.delivery()))));
     }
-    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
+    return AsyncErrors.all(results);
   }
 }

@@ -22,8 +22,4 @@ public record AgentDrivers(
           () -> RatisLog::start,
           CheckRunners.Probers.SYSTEM,
           CallWorkers.PROCESS);
-
-  public AgentDrivers withNetwork(AgentNetwork other) {
-    return new AgentDrivers(other, log, probers, workers);
-  }
 }

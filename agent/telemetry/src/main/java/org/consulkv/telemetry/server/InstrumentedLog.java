@@ -4,8 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.ports.LogHealth;
-import org.consulkv.ports.LogMembership;
+import org.consulkv.ports.ForwardingLog;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -17,7 +16,7 @@ import org.consulkv.telemetry.metrics.SampleMetric;
 /// Adds metrics for proposals and read barriers to a log.
 ///
 /// Threading: as the underlying log.
-public final class InstrumentedLog<R> implements ReplicatedLog<R> {
+public final class InstrumentedLog<R> extends ForwardingLog<R> {
   private final ReplicatedLog<R> log;
   private final Counter applied;
   private final Sample commitTime;
@@ -26,6 +25,7 @@ public final class InstrumentedLog<R> implements ReplicatedLog<R> {
   private final Sample leaderCheckTime;
 
   public InstrumentedLog(ReplicatedLog<R> log, Metrics metrics) {
+    super(log);
     this.log = log;
     this.applied = metrics.counter(CounterMetric.RAFT_APPLY);
     this.commitTime = metrics.sample(SampleMetric.RAFT_COMMIT_TIME);
@@ -89,47 +89,7 @@ public final class InstrumentedLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public Duration timeWithoutLeader(long afterTerm, long term) {
-    return log.timeWithoutLeader(afterTerm, term);
-  }
-
-  @Override
   public Duration lastContact() {
     return log.lastContact();
-  }
-
-  @Override
-  public long appliedIndex() {
-    return log.appliedIndex();
-  }
-
-  @Override
-  public CompletableFuture<Void> reached(long index) {
-    return log.reached(index);
-  }
-
-  @Override
-  public LogHealth health() {
-    return log.health();
-  }
-
-  @Override
-  public LogMembership membership() {
-    return log.membership();
-  }
-
-  @Override
-  public void onLeaderReady(Runnable listener) {
-    log.onLeaderReady(listener);
-  }
-
-  @Override
-  public CompletableFuture<Void> compact() {
-    return log.compact();
-  }
-
-  @Override
-  public void close() {
-    log.close();
   }
 }

@@ -12,6 +12,7 @@ import org.consulkv.http.agent.definition.DefinitionBodyReader;
 import org.consulkv.http.discovery.catalog.RegisterRoutes;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -255,10 +256,7 @@ public final class ServiceRoutes {
   }
 
   private void maintainService(ApiRequest request) {
-    String id = request.restText();
-    if (id.isEmpty()) {
-      throw ApiRequest.badRequest("Missing service ID");
-    }
+    String id = RequiredPath.rest(request, "Missing service ID");
     boolean enable = RegisterRoutes.enable(request);
     String reason = request.query().first(Parameter.REASON);
     choose(

@@ -5,26 +5,35 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.route.Headers;
 import org.consulkv.server.format.json.Json;
 
-/// A JSON value or, if nothing was found, status 404 with a message.
-public record NotFoundFormat<T>(JsonWriter<T> writer, String message)
+/// A JSON value or, if nothing was found, a message.
+///
+/// @param missingHeaders the header lines that describe the message
+/// @param message empty for no body
+public record NotFoundFormat<T>(
+    JsonWriter<T> writer, int missingStatus, Bytes missingHeaders, String message)
     implements ResponseFormat<Optional<T>> {
+  /// With status 404.
+  public NotFoundFormat(JsonWriter<T> writer, String message) {
+    this(writer, 404, Bytes.owning(Headers.PLAIN_TEXT), message);
+  }
 
   @Override
   public int status(Optional<T> found) {
-    return found.isPresent() ? 200 : 404;
+    return found.isPresent() ? 200 : missingStatus;
   }
 
   @Override
   public boolean hasBody(Optional<T> found) {
-    return true;
+    return found.isPresent() || !message.isEmpty();
   }
 
   @Override
   public byte[] headers(Optional<T> found) {
-    return found.isPresent() ? Headers.JSON : Headers.PLAIN_TEXT;
+    return found.isPresent() ? Headers.JSON : missingHeaders.shared();
   }
 
   @Override

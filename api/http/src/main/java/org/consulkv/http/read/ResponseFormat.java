@@ -18,7 +18,9 @@ public interface ResponseFormat<T> {
   long ELEMENT_BYTES = 512;
 
   /// The HTTP status: 200, or 404 if nothing was found, or that of an error.
-  int status(T value);
+  default int status(T value) {
+    return 200;
+  }
 
   /// Whether the response has a body; by default, unless nothing was found.
   default boolean hasBody(T value) {
@@ -26,11 +28,15 @@ public interface ResponseFormat<T> {
   }
 
   /// Header lines that describe the body.
-  byte[] headers(T value);
+  default byte[] headers(T value) {
+    return Headers.JSON;
+  }
 
   /// Estimated length of the body. Long bodies are streamed; for others, an exact value avoids
   /// copying.
-  long expectedBytes(T value);
+  default long expectedBytes(T value) {
+    return JSON_BYTES;
+  }
 
   void write(T value, boolean pretty, OutputStream out) throws IOException;
 
@@ -83,17 +89,12 @@ public interface ResponseFormat<T> {
   }
 
   /// A JSON value; status 404 if nothing was found.
-  private static <T> ResponseFormat<T> json(
+  static <T> ResponseFormat<T> json(
       JsonWriter<T> writer, Predicate<T> isFound, ToLongFunction<T> bytes) {
     return new ResponseFormat<>() {
       @Override
       public int status(T value) {
         return isFound.test(value) ? 200 : 404;
-      }
-
-      @Override
-      public byte[] headers(T value) {
-        return Headers.JSON;
       }
 
       @Override
@@ -103,7 +104,9 @@ public interface ResponseFormat<T> {
 
       @Override
       public void write(T value, boolean pretty, OutputStream out) throws IOException {
-        Json.write(out, pretty, json -> writer.write(json, value));
+        if (hasBody(value)) {
+          Json.write(out, pretty, json -> writer.write(json, value));
+        }
       }
     };
   }

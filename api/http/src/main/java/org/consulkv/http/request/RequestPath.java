@@ -3,6 +3,7 @@ package org.consulkv.http.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
 
 /// The decoded path of a request. Each character stands for one byte (ISO 8859-1).
@@ -54,12 +55,7 @@ public record RequestPath(String text) {
   }
 
   static String utf8(String bytes) {
-    for (int i = 0; i < bytes.length(); i++) {
-      if (bytes.charAt(i) > 0x7f) {
-        return new String(PercentEncoding.bytes(bytes), UTF_8);
-      }
-    }
-    return bytes;
+    return Ascii.isAscii(bytes) ? bytes : new String(PercentEncoding.bytes(bytes), UTF_8);
   }
 
   /// Whether it contains unprintable characters: control and format characters, spaces other than

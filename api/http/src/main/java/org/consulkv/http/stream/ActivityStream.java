@@ -83,10 +83,6 @@ public final class ActivityStream extends EventStream {
   }
 
   private record Events(EventFormat format) implements ResponseFormat<ActivityPage> {
-    @Override
-    public int status(ActivityPage page) {
-      return 200;
-    }
 
     @Override
     public byte[] headers(ActivityPage page) {

@@ -84,11 +84,6 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
   }
 
   @Override
-  default int status(Difference<E> difference) {
-    return 200;
-  }
-
-  @Override
   default byte[] headers(Difference<E> difference) {
     return ("Content-Type: "
             + format().mediaType()

@@ -13,7 +13,6 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -47,20 +46,6 @@ public record BrowsingRoutes(ReadHandler reading) {
 
   /// JSON that is never indented, because it is large and only programs read it.
   private record Compact<T>(JsonType<T> type) implements ResponseFormat<T> {
-    @Override
-    public int status(T value) {
-      return 200;
-    }
-
-    @Override
-    public byte[] headers(T value) {
-      return Headers.JSON;
-    }
-
-    @Override
-    public long expectedBytes(T value) {
-      return JSON_BYTES;
-    }
 
     @Override
     public void write(T value, boolean pretty, OutputStream out) throws IOException {

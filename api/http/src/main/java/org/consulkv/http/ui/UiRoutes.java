@@ -1,13 +1,12 @@
 package org.consulkv.http.ui;
 
-import static org.consulkv.http.discovery.catalog.CatalogParameters.required;
-
 import java.util.List;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -76,7 +75,9 @@ public record UiRoutes(ReadHandler reading, String datacenter) {
   }
 
   private void gatewayServices(ApiRequest request) {
-    var read = new OverviewReads.GatewayServices(required(request, "gateway name"), datacenter);
+    var read =
+        new OverviewReads.GatewayServices(
+            RequiredPath.rest(request, "Missing gateway name"), datacenter);
     reading.answer(request, read, SERVICES);
   }
 
@@ -89,7 +90,10 @@ public record UiRoutes(ReadHandler reading, String datacenter) {
   private void node(ApiRequest request) {
     ReadOptions options = reading.options(request);
     reading.answer(
-        request, options, new OverviewReads.OneNode(required(request, "node name")), NODE);
+        request,
+        options,
+        new OverviewReads.OneNode(RequiredPath.rest(request, "Missing node name")),
+        NODE);
   }
 
   private void services(ApiRequest request) {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Absent;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -56,36 +57,11 @@ final class Documents {
     }
     var text = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(text)) {
-      write(json, fields);
+      ConfigJson.write(json, fields);
     } catch (IOException e) {
       throw new UncheckedIOException("failed to write JSON to memory", e);
     }
     return text.toString();
-  }
-
-  private static void write(JsonGenerator json, ConfigValue value) throws IOException {
-    switch (value) {
-      case Absent _ -> json.writeNull();
-      case Text text -> json.writeString(text.text());
-      case Flag flag -> json.writeBoolean(flag.flag());
-      case Numeric(double number) when number == (long) number -> json.writeNumber((long) number);
-      case Numeric(double number) -> json.writeNumber(number);
-      case Items list -> {
-        json.writeStartArray();
-        for (ConfigValue item : list.items()) {
-          write(json, item);
-        }
-        json.writeEndArray();
-      }
-      case Fields map -> {
-        json.writeStartObject();
-        for (Map.Entry<String, ConfigValue> field : map.fields().entrySet()) {
-          json.writeFieldName(field.getKey());
-          write(json, field.getValue());
-        }
-        json.writeEndObject();
-      }
-    }
   }
 
   /// @return null for an empty text

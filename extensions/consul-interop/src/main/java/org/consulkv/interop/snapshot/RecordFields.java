@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
@@ -223,24 +224,12 @@ final class RecordFields {
   /// Reports the path of each field that is set and was not read.
   void forEachUnread(Consumer<String> paths) {
     values.forEach((name, value) -> {
-      if (!isZero(value)
+      if (!WireDecoder.isEmpty(value)
           && !read.contains(name)
           && !(SCOPES.contains(name) && DEFAULT_SCOPE.equals(value))) {
         paths.accept(path + name);
       }
     });
     children.forEach(child -> child.forEachUnread(paths));
-  }
-
-  private static boolean isZero(@Nullable Object value) {
-    return switch (value) {
-      case null -> true;
-      case Number number -> number.doubleValue() == 0;
-      case Bytes bytes -> bytes.isEmpty();
-      case Boolean flag -> !flag;
-      case List<?> list -> list.isEmpty();
-      case MsgMap map -> map.entries().values().stream().allMatch(RecordFields::isZero);
-      default -> false;
-    };
   }
 }

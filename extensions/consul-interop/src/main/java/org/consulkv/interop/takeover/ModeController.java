@@ -238,10 +238,9 @@ public final class ModeController implements AutoCloseable {
             .limit(MAX_PROBES)
             .map(server -> probe(server.getKey(), server.getValue(), tls))
             .toList();
-    return CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
-        .thenApply(_ ->
-            probes.stream()
-                .map(CompletableFuture::join)
+    return AsyncErrors.all(probes)
+        .thenApply(probed ->
+            probed.stream()
                 .filter(server -> server.reachable() || alive.containsKey(server.node()))
                 .toList());
   }

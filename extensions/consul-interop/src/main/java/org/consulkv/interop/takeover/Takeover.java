@@ -258,8 +258,7 @@ public record Takeover(
                     .orElseGet(
                         () -> completedFuture(new Answer(id, null, "it is not in the pool"))))
             .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> answers.stream().map(CompletableFuture::join).toList());
+    return AsyncErrors.all(answers);
   }
 
   private CompletableFuture<Answer> call(

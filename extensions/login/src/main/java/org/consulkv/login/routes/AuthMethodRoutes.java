@@ -8,6 +8,7 @@ import static org.consulkv.http.security.acl.AclRequests.delete;
 import static org.consulkv.http.security.acl.AclRequests.withBody;
 
 import java.util.List;
+import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
@@ -17,7 +18,6 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.security.acl.AclRequests;
-import org.consulkv.http.security.acl.AclRequests.Entry;
 import org.consulkv.login.server.AuthMethodOperations;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclWrite;
@@ -28,10 +28,12 @@ import org.consulkv.state.acl.BindingRule;
 /// `/v1/acl/auth-method`, `/v1/acl/auth-methods`, `/v1/acl/binding-rule` and
 /// `/v1/acl/binding-rules`.
 public record AuthMethodRoutes(ReadHandler reading) {
-  private static final Entry<AuthMethod> METHOD = new Entry<>(AclJson.AUTH_METHOD, "");
+  private static final NotFoundFormat<AuthMethod> METHOD =
+      new NotFoundFormat<>(AclJson.AUTH_METHOD::write, "");
   private static final ResponseFormat<List<AuthMethod>> METHODS =
       ResponseFormat.list(AclJson.LISTED_AUTH_METHOD::write);
-  private static final Entry<BindingRule> RULE = new Entry<>(AclJson.BINDING_RULE, "");
+  private static final NotFoundFormat<BindingRule> RULE =
+      new NotFoundFormat<>(AclJson.BINDING_RULE::write, "");
   private static final ResponseFormat<List<BindingRule>> RULES =
       ResponseFormat.list(AclJson.BINDING_RULE::write);
 

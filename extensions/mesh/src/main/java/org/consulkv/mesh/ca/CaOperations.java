@@ -43,18 +43,21 @@ public final class CaOperations {
                 : CompletableFuture.completedFuture(stored.map(_ -> true)));
   }
 
-  /// The public part of the authority; empty if there is none yet.
-  public record Stored() implements Read<Optional<ServiceCa>> {
+  /// A read of what everybody may know.
+  public interface PublicRead<T> extends Read<T> {
     @Override
-    public Permission permission(Context context) {
+    default Permission permission(Context context) {
       return Permission.NONE;
     }
 
     @Override
-    public ResultFilter<Optional<ServiceCa>> filter() {
+    default ResultFilter<T> filter() {
       return ResultFilter.none();
     }
+  }
 
+  /// The public part of the authority; empty if there is none yet.
+  public record Stored() implements PublicRead<Optional<ServiceCa>> {
     @Override
     public Indexed<Optional<ServiceCa>> evaluate(ReadContext context) {
       return ServiceCaTable.get(context.snapshot(), context.watches())
@@ -66,17 +69,7 @@ public final class CaOperations {
   /// the result is above that of the state, so that a blocking query does not wait.
   ///
   /// @param known the ModifyIndex of the authority that the caller has
-  public record Latest(long known) implements Read<Optional<ServiceCa>> {
-    @Override
-    public Permission permission(Context context) {
-      return Permission.NONE;
-    }
-
-    @Override
-    public ResultFilter<Optional<ServiceCa>> filter() {
-      return ResultFilter.none();
-    }
-
+  public record Latest(long known) implements PublicRead<Optional<ServiceCa>> {
     @Override
     public Indexed<Optional<ServiceCa>> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
@@ -105,17 +98,7 @@ public final class CaOperations {
   }
 
   /// The public part of an authority that exists.
-  public record Roots() implements Read<ServiceCa> {
-    @Override
-    public Permission permission(Context context) {
-      return Permission.NONE;
-    }
-
-    @Override
-    public ResultFilter<ServiceCa> filter() {
-      return ResultFilter.none();
-    }
-
+  public record Roots() implements PublicRead<ServiceCa> {
     @Override
     public Indexed<ServiceCa> evaluate(ReadContext context) {
       return existing(context.snapshot(), context.watches()).map(ServiceCa::publicPart);

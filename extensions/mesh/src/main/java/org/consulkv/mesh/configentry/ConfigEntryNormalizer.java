@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
+import org.consulkv.base.text.ErrorList;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.mesh.configentry.FieldType.Field;
 import org.consulkv.mesh.configentry.FieldType.ListOf;
@@ -66,14 +67,7 @@ final class ConfigEntryNormalizer {
 
   /// The problems, in the form that clients know; empty if there is none.
   String problems() {
-    if (problems.isEmpty()) {
-      return "";
-    }
-    StringBuilder text = new StringBuilder();
-    text.append(problemCount).append(problemCount == 1 ? " error" : " errors");
-    text.append(" occurred:\n");
-    problems.forEach(problem -> text.append("\t* ").append(problem).append('\n'));
-    return text.append('\n').toString();
+    return problems.isEmpty() ? "" : ErrorList.text(problemCount, problems);
   }
 
   private void report(String problem) {
@@ -298,12 +292,10 @@ final class ConfigEntryNormalizer {
   /// Whether Go omits the value with `omitempty`. It does not omit a nested object that was given.
   private static boolean isZero(FieldType type, ConfigValue value) {
     return switch (value) {
-      case Absent _ -> true;
       case Text text -> text.text().isEmpty() || isNoDuration(type, text.text());
-      case Numeric number -> number.number() == 0;
-      case Flag flag -> !flag.flag();
-      case Items list -> list.items().isEmpty();
+
       case Fields map -> !(type instanceof Struct) && map.fields().isEmpty();
+      case Absent _, Numeric _, Flag _, Items _ -> ConfigStructs.isZero(value);
     };
   }
 

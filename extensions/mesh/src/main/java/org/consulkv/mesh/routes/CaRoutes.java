@@ -90,19 +90,10 @@ public record CaRoutes(ReadHandler reading) {
   }
 
   private record PemFormat() implements ResponseFormat<ServiceCa> {
-    @Override
-    public int status(ServiceCa ca) {
-      return 200;
-    }
 
     @Override
     public byte[] headers(ServiceCa ca) {
       return "Content-Type: application/pem-certificate-chain\r\n".getBytes(US_ASCII);
-    }
-
-    @Override
-    public long expectedBytes(ServiceCa ca) {
-      return bundle(ca).length();
     }
 
     @Override

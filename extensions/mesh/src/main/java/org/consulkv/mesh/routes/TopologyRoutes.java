@@ -1,12 +1,11 @@
 package org.consulkv.mesh.routes;
 
-import static org.consulkv.http.discovery.catalog.CatalogParameters.required;
-
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -36,7 +35,7 @@ record TopologyRoutes(ReadHandler reading) {
   }
 
   private void topology(ApiRequest request) {
-    String service = required(request, "service name");
+    String service = RequiredPath.rest(request, "Missing service name");
     if (!request.query().has(Parameter.KIND)) {
       throw ApiRequest.badRequest("Missing service kind");
     }
@@ -51,7 +50,7 @@ record TopologyRoutes(ReadHandler reading) {
   }
 
   private void gatewayIntentions(ApiRequest request) {
-    var read = new Topology.GatewayIntentions(required(request, "gateway name"));
+    var read = new Topology.GatewayIntentions(RequiredPath.rest(request, "Missing gateway name"));
     reading.answer(request, read, IntentionRoutes.LIST);
   }
 }

@@ -86,7 +86,14 @@ final class LightAgent implements AutoCloseable {
             CompletableFuture.completedStage(null));
     agent =
         RunningAgent.startEmbedded(
-            load(), dependencies, List.of(), AgentDrivers.SYSTEM.withNetwork(network));
+            load(),
+            dependencies,
+            List.of(),
+            new AgentDrivers(
+                network,
+                AgentDrivers.SYSTEM.log(),
+                AgentDrivers.SYSTEM.probers(),
+                AgentDrivers.SYSTEM.workers()));
     views = agent.views();
     var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());
     key = new Watch<>(reads, new KvReads.Get(Key.of(Fleet.KEY)), timers, failures);

@@ -104,7 +104,7 @@ final class SimulatedAgent {
             new LocalAliasSource(
                 state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", false, timers),
             state,
-            () -> CheckTls.SYSTEM);
+            CheckRunners.Probers.SYSTEM.open(() -> CheckTls.SYSTEM, network.time, false));
     registrations =
         new Registrations(
             state,

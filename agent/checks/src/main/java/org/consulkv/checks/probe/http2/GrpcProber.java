@@ -15,11 +15,8 @@ import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.definition.Probe;
-import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.Prober;
-import org.consulkv.checks.probe.network.GoErrorMessages;
 import org.consulkv.checks.probe.network.ProbeNetwork;
 import org.consulkv.checks.result.CheckResult;
 
@@ -44,18 +41,7 @@ public final class GrpcProber implements Prober {
 
   @Override
   public Running start(Consumer<CheckResult> done) {
-    HostPort parsed;
-    try {
-      parsed = HostPort.parse(address);
-    } catch (IllegalArgumentException e) {
-      done.accept(unavailable("dial tcp: " + e.getMessage()));
-      return Running.NONE;
-    }
-    FirstResult firstResult = new FirstResult(done);
-    return connector.connect(
-        parsed,
-        () -> new Call(firstResult),
-        e -> firstResult.accept(unavailable(GoErrorMessages.text(e))));
+    return connector.connect(address, Call::new, this::unavailable, done);
   }
 
   @Override

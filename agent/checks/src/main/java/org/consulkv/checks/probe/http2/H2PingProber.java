@@ -6,11 +6,8 @@ import io.netty.handler.codec.http2.Http2PingFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.definition.Probe;
-import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.Prober;
-import org.consulkv.checks.probe.network.GoErrorMessages;
 import org.consulkv.checks.probe.network.ProbeNetwork;
 import org.consulkv.checks.result.CheckResult;
 
@@ -28,18 +25,7 @@ public final class H2PingProber implements Prober {
 
   @Override
   public Running start(Consumer<CheckResult> done) {
-    HostPort parsed;
-    try {
-      parsed = HostPort.parse(target);
-    } catch (IllegalArgumentException e) {
-      done.accept(failed("dial tcp: " + e.getMessage()));
-      return Running.NONE;
-    }
-    FirstResult firstResult = new FirstResult(done);
-    return connector.connect(
-        parsed,
-        () -> new Ping(firstResult),
-        e -> firstResult.accept(failed(GoErrorMessages.text(e))));
+    return connector.connect(target, Ping::new, this::failed, done);
   }
 
   @Override

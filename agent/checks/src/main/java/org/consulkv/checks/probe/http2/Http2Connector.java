@@ -12,10 +12,11 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.definition.Probe;
+import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.ProbeException;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.network.GoErrorMessages;
@@ -70,10 +71,22 @@ final class Http2Connector {
     this.tls = tls;
   }
 
-  /// @param connectionHandler creates the handler of the connection
-  /// @param failed receives the reason if no connection could be opened
+  /// @param connectionHandler creates the handler of the connection, which reports to its argument
+  /// @param failure the result for the reason why no connection could be opened
   Prober.Running connect(
-      HostPort target, Supplier<ConnectionHandler> connectionHandler, Consumer<Throwable> failed) {
+      String address,
+      Function<FirstResult, ConnectionHandler> connectionHandler,
+      Function<String, CheckResult> failure,
+      Consumer<CheckResult> done) {
+    HostPort target;
+    try {
+      target = HostPort.parse(address);
+    } catch (IllegalArgumentException e) {
+      done.accept(failure.apply("dial tcp: " + e.getMessage()));
+      return Prober.Running.NONE;
+    }
+    FirstResult firstResult = new FirstResult(done);
+    Consumer<Throwable> failed = e -> firstResult.accept(failure.apply(GoErrorMessages.text(e)));
     Optional<HttpProxy> proxy;
     try {
       proxy = useProxy ? network.proxy(true, target) : Optional.empty();
@@ -92,7 +105,9 @@ final class Http2Connector {
             if (handshake != null) {
               channel.pipeline().addLast(handshake);
             }
-            channel.pipeline().addLast(new ConnectionSetup(handshake, connectionHandler.get()));
+            channel
+                .pipeline()
+                .addLast(new ConnectionSetup(handshake, connectionHandler.apply(firstResult)));
           }
         },
         failed);

@@ -103,7 +103,8 @@ class ScriptProberTest {
                 new SystemRandomSource(),
                 AliasSource.NONE,
                 reported,
-                () -> CheckTls.SYSTEM)) {
+                CheckRunners.Probers.SYSTEM.open(
+                    () -> CheckTls.SYSTEM, new SystemClock(), false))) {
       runners.start(
           new CheckDefinitionBuilder()
               .id("slow")

@@ -13,6 +13,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route.Trait;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -61,10 +62,7 @@ public record EventRoutes(ReadHandler reading, UserEvents events) {
   }
 
   private void fire(ApiRequest request) {
-    String name = request.restText();
-    if (name.isEmpty()) {
-      throw ApiRequest.badRequest("Missing name");
-    }
+    String name = RequiredPath.rest(request, "Missing name");
     request.passes().requireDatacenter();
     CompletableFuture<UserEvent> fired =
         events.fire(

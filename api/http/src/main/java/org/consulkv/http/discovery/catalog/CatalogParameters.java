@@ -46,15 +46,4 @@ public final class CatalogParameters {
     return new WanAddresses(
         request.head().settings().translatesFor(), ViewedRequests.datacenter(request.head()));
   }
-
-  /// The name at the end of the path.
-  ///
-  /// @param what completes the error `Missing …`
-  public static String required(ApiRequest request, String what) {
-    String rest = request.restText();
-    if (rest.isEmpty()) {
-      throw ApiRequest.badRequest("Missing " + what);
-    }
-    return rest;
-  }
 }

@@ -2,7 +2,6 @@ package org.consulkv.http.discovery.catalog;
 
 import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 import static org.consulkv.http.discovery.catalog.CatalogParameters.list;
-import static org.consulkv.http.discovery.catalog.CatalogParameters.required;
 
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.ViewedRequests;
@@ -189,7 +189,7 @@ public final class CatalogRoutes {
 
   private void instances(ApiRequest request, boolean connect) {
     ReadOptions options = reading.options(request);
-    String name = required(request, "service name");
+    String name = RequiredPath.rest(request, "Missing service name");
     List<String> tags = request.query().all(Parameter.TAG);
     var read =
         new CatalogReads.Instances(
@@ -212,7 +212,7 @@ public final class CatalogRoutes {
 
   private void node(ApiRequest request, ResponseFormat<Optional<NodeServices>> format) {
     ReadOptions options = reading.options(request);
-    String name = required(request, "node name");
+    String name = RequiredPath.rest(request, "Missing node name");
     var filter = Filter.parse(request.query().first(Parameter.FILTER), CatalogSelectors.SERVICE);
     var read = new CatalogReads.OneNode(name, filter, addresses(request), options.index() > 1);
     reading.answer(request, options, read, format);
@@ -220,7 +220,7 @@ public final class CatalogRoutes {
 
   private void gatewayServices(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    var read = new CatalogReads.GatewayServices(required(request, "gateway name"));
+    var read = new CatalogReads.GatewayServices(RequiredPath.rest(request, "Missing gateway name"));
     reading.answer(request, options, read, GATEWAY_SERVICES);
   }
 }

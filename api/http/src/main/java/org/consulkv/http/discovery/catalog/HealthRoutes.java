@@ -3,7 +3,6 @@ package org.consulkv.http.discovery.catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 import static org.consulkv.http.discovery.catalog.CatalogParameters.list;
-import static org.consulkv.http.discovery.catalog.CatalogParameters.required;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,6 +14,7 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -79,11 +79,6 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
         @Override
         public byte[] headers(Boolean exists) {
           return Headers.PLAIN_TEXT;
-        }
-
-        @Override
-        public long expectedBytes(Boolean exists) {
-          return INVALID_PASSING.length();
         }
 
         @Override
@@ -176,7 +171,10 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
 
   private void nodeChecks(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    checks(request, options, new HealthReads.CheckSelection.OnNode(required(request, "node name")));
+    checks(
+        request,
+        options,
+        new HealthReads.CheckSelection.OnNode(RequiredPath.rest(request, "Missing node name")));
   }
 
   private void serviceChecks(ApiRequest request) {
@@ -184,12 +182,13 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
     checks(
         request,
         options,
-        new HealthReads.CheckSelection.OfService(required(request, "service name")));
+        new HealthReads.CheckSelection.OfService(
+            RequiredPath.rest(request, "Missing service name")));
   }
 
   private void checksInState(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    String state = required(request, "check state");
+    String state = RequiredPath.rest(request, "Missing check state");
     Optional<String> only = state.equals("any") ? Optional.empty() : Optional.of(state);
     checks(request, options, new HealthReads.CheckSelection.InState(only));
   }
@@ -209,7 +208,7 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
 
   private void health(ApiRequest request, Target target) {
     ReadOptions options = reading.options(request);
-    String name = required(request, "service name");
+    String name = RequiredPath.rest(request, "Missing service name");
     Optional<Boolean> passing = passingOnly(request);
     if (passing.isEmpty()) {
       reading.answer(request, ReadOptions.PLAIN, new CatalogReads.Exists(name), BAD_REQUEST);

@@ -31,24 +31,22 @@ final class KvFormats {
   static final ResponseFormat<Optional<KvEntry>> RAW = new RawFormat();
 
   static final ResponseFormat<List<KvEntry>> ENTRIES =
-      new ListFormat<>(KvJson::entries, KvFormats::entryBytes, true);
+      list(KvJson::entries, KvFormats::entryBytes, true);
 
   /// Keys with a prefix; status 404 if there are none.
-  static final ResponseFormat<List<Key>> KEYS =
-      new ListFormat<>(KvJson::keys, KvFormats::keyBytes, true);
+  static final ResponseFormat<List<Key>> KEYS = list(KvJson::keys, KvFormats::keyBytes, true);
 
   /// All keys; an empty list if there are none.
-  static final ResponseFormat<List<Key>> ALL_KEYS =
-      new ListFormat<>(KvJson::keys, KvFormats::keyBytes, false);
+  static final ResponseFormat<List<Key>> ALL_KEYS = list(KvJson::keys, KvFormats::keyBytes, false);
 
   static final ResponseFormat<List<HistoryQueries.Version>> VERSIONS =
-      new ListFormat<>(
+      list(
           (json, versions) -> KvMappings.VERSION.list().write(json, versions),
           KvFormats::versionBytes,
           true);
 
   static final ResponseFormat<List<HistoryQueries.KeyVersion>> KEY_VERSIONS =
-      new ListFormat<>(
+      list(
           (json, versions) -> KvMappings.KEY_VERSION.list().write(json, versions),
           change -> keyBytes(change.key()) + versionBytes(change.version()),
           true);
@@ -149,11 +147,6 @@ final class KvFormats {
     }
 
     @Override
-    public byte[] headers(Optional<KvEntry> entry) {
-      return Headers.JSON;
-    }
-
-    @Override
     public long expectedBytes(Optional<KvEntry> entry) {
       return entry.map(KvFormats::entryBytes).orElse(0L);
     }
@@ -201,34 +194,18 @@ final class KvFormats {
   /// @param bytes estimated length of an element. Without a good estimate, the buffer of a long
   ///   list is copied many times, which takes seconds
   /// @param notFoundIfEmpty whether an empty list results in status 404
-  private record ListFormat<T>(
-      ResponseFormat.JsonWriter<List<T>> writer, ToLongFunction<T> bytes, boolean notFoundIfEmpty)
-      implements ResponseFormat<List<T>> {
-    @Override
-    public int status(List<T> list) {
-      return list.isEmpty() && notFoundIfEmpty ? 404 : 200;
-    }
+  private static <T> ResponseFormat<List<T>> list(
+      ResponseFormat.JsonWriter<List<T>> writer, ToLongFunction<T> bytes, boolean notFoundIfEmpty) {
+    return ResponseFormat.json(
+        writer, list -> !(notFoundIfEmpty && list.isEmpty()), list -> listBytes(list, bytes));
+  }
 
-    @Override
-    public byte[] headers(List<T> list) {
-      return Headers.JSON;
+  private static <T> long listBytes(List<T> list, ToLongFunction<T> bytes) {
+    long all = 64;
+    for (T element : list) {
+      all += bytes.applyAsLong(element);
     }
-
-    @Override
-    public long expectedBytes(List<T> list) {
-      long all = 64;
-      for (T element : list) {
-        all += bytes.applyAsLong(element);
-      }
-      return all;
-    }
-
-    @Override
-    public void write(List<T> list, boolean pretty, OutputStream out) throws IOException {
-      if (status(list) == 200) {
-        Json.write(out, pretty, json -> writer.write(json, list));
-      }
-    }
+    return all;
   }
 
   /// Writes the result of a purge.

@@ -5,6 +5,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.WriteSubjects;
@@ -74,13 +75,13 @@ public record SessionRoutes(ReadHandler reading) {
 
   private void destroy(ApiRequest request) {
     request.run(
-        new SessionOperations.Destroy(required(request, "Missing session")),
+        new SessionOperations.Destroy(RequiredPath.rest(request, "Missing session")),
         _ -> request.json(json -> json.writeBoolean(true)));
   }
 
   private void renew(ApiRequest request) {
     request.run(
-        new SessionOperations.Renew(required(request, "Missing session")),
+        new SessionOperations.Renew(RequiredPath.rest(request, "Missing session")),
         session -> request.json(json -> SessionJson.SESSION.list().write(json, List.of(session))));
   }
 
@@ -88,7 +89,7 @@ public record SessionRoutes(ReadHandler reading) {
     reading.answer(
         request,
         reading.options(request),
-        new SessionOperations.Get(required(request, "Missing session")),
+        new SessionOperations.Get(RequiredPath.rest(request, "Missing session")),
         LIST);
   }
 
@@ -96,19 +97,11 @@ public record SessionRoutes(ReadHandler reading) {
     reading.answer(
         request,
         reading.options(request),
-        new SessionOperations.OfNode(required(request, "Missing node name")),
+        new SessionOperations.OfNode(RequiredPath.rest(request, "Missing node name")),
         LIST);
   }
 
   private void list(ApiRequest request) {
     reading.answer(request, new SessionOperations.All(), LIST);
-  }
-
-  private static String required(ApiRequest request, String error) {
-    String rest = request.restText();
-    if (rest.isEmpty()) {
-      throw ApiRequest.badRequest(error);
-    }
-    return rest;
   }
 }

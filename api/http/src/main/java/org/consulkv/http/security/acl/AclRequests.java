@@ -2,16 +2,15 @@ package org.consulkv.http.security.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.ErrorHeaders;
-import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
@@ -19,7 +18,6 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.state.acl.AclId;
@@ -32,53 +30,13 @@ public final class AclRequests {
   public static final String MALFORMED_BODY = "Failed to decode request body";
 
   /// The header lines of a response that misses the caller's own token.
-  private static final byte[] UNKNOWN_TOKEN =
-      (new String(Headers.PLAIN_TEXT, UTF_8)
-              + ErrorHeaders.lines(ErrorKind.UNKNOWN_TOKEN, ErrorHeaders.Effect.NONE))
-          .getBytes(UTF_8);
+  static final Bytes UNKNOWN_TOKEN =
+      Bytes.owning(
+          (new String(Headers.PLAIN_TEXT, UTF_8)
+                  + ErrorHeaders.lines(ErrorKind.UNKNOWN_TOKEN, ErrorHeaders.Effect.NONE))
+              .getBytes(UTF_8));
 
   private AclRequests() {}
-
-  /// The response with one entry.
-  ///
-  /// @param missingText the body if the entry does not exist
-  public record Entry<T>(JsonMapping<T> mapping, int missingStatus, String missingText)
-      implements ResponseFormat<Optional<T>> {
-    public Entry(JsonMapping<T> mapping, String missingText) {
-      this(mapping, 404, missingText);
-    }
-
-    @Override
-    public int status(Optional<T> found) {
-      return found.isPresent() ? 200 : missingStatus;
-    }
-
-    @Override
-    public boolean hasBody(Optional<T> found) {
-      return found.isPresent() || !missingText.isEmpty();
-    }
-
-    @Override
-    public byte[] headers(Optional<T> found) {
-      return found.isPresent()
-          ? Headers.JSON
-          : missingStatus == 403 ? UNKNOWN_TOKEN : Headers.PLAIN_TEXT;
-    }
-
-    @Override
-    public long expectedBytes(Optional<T> found) {
-      return JSON_BYTES;
-    }
-
-    @Override
-    public void write(Optional<T> found, boolean pretty, OutputStream out) throws IOException {
-      if (found.isPresent()) {
-        Json.write(out, pretty, json -> mapping.write(json, found.get()));
-      } else {
-        out.write(missingText.getBytes(UTF_8));
-      }
-    }
-  }
 
   /// @param failure the beginning of the error about a malformed body
   public static <T> void body(
@@ -112,11 +70,7 @@ public final class AclRequests {
 
   /// The rest of the path, which must not be empty.
   public static String required(ApiRequest request, String what) {
-    String rest = request.restText();
-    if (rest.isEmpty()) {
-      throw badRequest("Missing " + what);
-    }
-    return rest;
+    return RequiredPath.rest(request, "Bad request: Missing " + what);
   }
 
   /// A write to a path without an id creates an entry.

@@ -8,6 +8,7 @@ import static org.consulkv.http.security.acl.AclRequests.withBody;
 
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
@@ -16,12 +17,12 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.http.security.acl.AclRequests.Entry;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.NewToken;
 import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
+import org.consulkv.server.security.acl.TokenReads.ExpandedToken;
 import org.consulkv.server.security.acl.TokenView;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.AclId;
@@ -30,9 +31,13 @@ import org.consulkv.state.acl.AclQueries.TokenFilter;
 /// `/v1/acl/token` and `/v1/acl/tokens`.
 record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
   private static final String CLONE = "/clone";
-  private static final Entry<TokenView> TOKEN = new Entry<>(AclJson.TOKEN, AclResolver.NOT_FOUND);
-  private static final Entry<TokenView> OWN_TOKEN =
-      new Entry<>(AclJson.TOKEN, 403, AclResolver.NOT_FOUND);
+  private static final NotFoundFormat<TokenView> TOKEN =
+      new NotFoundFormat<>(AclJson.TOKEN::write, AclResolver.NOT_FOUND);
+  private static final NotFoundFormat<ExpandedToken> EXPANDED_TOKEN =
+      new NotFoundFormat<>(AclJson.EXPANDED_TOKEN::write, AclResolver.NOT_FOUND);
+  private static final NotFoundFormat<TokenView> OWN_TOKEN =
+      new NotFoundFormat<>(
+          AclJson.TOKEN::write, 403, AclRequests.UNKNOWN_TOKEN, AclResolver.NOT_FOUND);
   private static final ResponseFormat<List<TokenView>> TOKENS =
       ResponseFormat.list(AclJson.TOKEN::write);
 
@@ -99,10 +104,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
   private void read(ApiRequest request) {
     AclId accessor = pathId(request, "token");
     if (request.query().has(Parameter.EXPANDED)) {
-      reading.answer(
-          request,
-          new TokenReads.Expand(accessor, agent),
-          new Entry<>(AclJson.EXPANDED_TOKEN, AclResolver.NOT_FOUND));
+      reading.answer(request, new TokenReads.Expand(accessor, agent), EXPANDED_TOKEN);
     } else {
       reading.answer(request, new TokenReads.Get(accessor), TOKEN);
     }

@@ -11,6 +11,7 @@ import static org.consulkv.http.security.acl.AclRequests.withBody;
 
 import java.util.List;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
@@ -20,7 +21,6 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.http.security.acl.AclRequests.Entry;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.PolicyOperations;
@@ -33,11 +33,13 @@ import org.consulkv.state.acl.Policy;
 
 /// `/v1/acl/policy`, `/v1/acl/policies`, `/v1/acl/role` and `/v1/acl/roles`.
 record PolicyRoutes(ReadHandler reading) {
-  private static final Entry<Policy> POLICY =
-      new Entry<>(AclJson.POLICY, "Requested policy does not exist: " + AclResolver.NOT_FOUND);
+  private static final NotFoundFormat<Policy> POLICY =
+      new NotFoundFormat<>(
+          AclJson.POLICY::write, "Requested policy does not exist: " + AclResolver.NOT_FOUND);
   private static final ResponseFormat<List<Policy>> POLICIES =
       ResponseFormat.list(AclJson.LISTED_POLICY::write);
-  private static final Entry<RoleView> ROLE = new Entry<>(AclJson.ROLE, "");
+  private static final NotFoundFormat<RoleView> ROLE =
+      new NotFoundFormat<>(AclJson.ROLE::write, "");
   private static final ResponseFormat<List<RoleView>> ROLES =
       ResponseFormat.list(AclJson.ROLE::write);
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.ErrorList;
 import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
@@ -44,8 +45,7 @@ public final class MeshValidator {
     if (errors.isEmpty()) {
       return Optional.empty();
     }
-    String count = errors.size() == 1 ? "1 error" : errors.size() + " errors";
-    return Optional.of(count + " occurred:\n\t* " + String.join("\n\t* ", errors) + "\n\n");
+    return Optional.of(ErrorList.text(errors.size(), errors));
   }
 
   static List<String> errors(Service service) {
