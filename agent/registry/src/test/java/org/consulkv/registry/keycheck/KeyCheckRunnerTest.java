@@ -39,9 +39,12 @@ class KeyCheckRunnerTest {
                   random,
                   AliasSource.NONE,
                   listener,
-                  CheckRunners.Probers.SYSTEM.open(() -> {
-                    throw new AssertionError("no probe runs");
-                  }, time, false)),
+                  CheckRunners.Probers.SYSTEM.open(
+                      () -> {
+                        throw new AssertionError("no probe runs");
+                      },
+                      time,
+                      false)),
           Duration.ZERO,
           new Account(30 << 10),
           time,
