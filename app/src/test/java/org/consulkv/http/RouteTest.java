@@ -108,7 +108,7 @@ class RouteTest {
       ApiDispatcher dispatcher = HttpServer.api(api.agent);
       RequestOrigin origin =
           new RequestOrigin(
-              "node2", "", dispatcher.config().answers(), false, 1, "dc1", Optional.empty());
+              "node2", "", dispatcher.api().config().answers(), false, 1, "dc1", Optional.empty());
       dispatcher
           .routes()
           .all()

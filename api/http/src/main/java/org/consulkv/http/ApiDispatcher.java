@@ -24,7 +24,6 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.http.security.audit.AuditLog;
 import org.consulkv.http.ui.UiFiles;
-import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.server.engine.error.ErrorKind;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
@@ -38,6 +37,7 @@ public final class ApiDispatcher implements RequestHandlers {
   private final ApiConfig config;
   private final LazyRoutes routes;
   private final Api api;
+  private final RequestIntake intake;
   private final AuditLog audit;
   private final AccessLog accessLog;
 
@@ -45,11 +45,13 @@ public final class ApiDispatcher implements RequestHandlers {
   private final BrowserGuard browsers;
   private final UiFiles uiFiles;
 
-  ApiDispatcher(Api api, LazyRoutes routes, AuditLog audit, AccessLog accessLog) {
+  ApiDispatcher(
+      Api api, LazyRoutes routes, RequestIntake intake, AuditLog audit, AccessLog accessLog) {
     this.accessLog = accessLog;
     this.api = api;
 
     this.routes = routes;
+    this.intake = intake;
     this.audit = audit;
 
     config = api.config();
@@ -58,12 +60,8 @@ public final class ApiDispatcher implements RequestHandlers {
     uiFiles = new UiFiles(config.ui(), config.datacenter(), api.access().isEnabled());
   }
 
-  ApiConfig config() {
-    return config;
-  }
-
-  Authenticator access() {
-    return api.access();
+  Api api() {
+    return api;
   }
 
   Routes routes() {
@@ -110,7 +108,7 @@ public final class ApiDispatcher implements RequestHandlers {
     }
     // The query is parsed now, because a long head has its turn.
     var parsed = RequestHead.parse(api, route, method, path, target, head.headers(), null);
-    return new RouteHandler(parsed, !parsed.isWrite() || writers.contains(client), audit);
+    return new RouteHandler(parsed, !parsed.isWrite() || writers.contains(client), audit, intake);
   }
 
   @Override
@@ -128,7 +126,7 @@ public final class ApiDispatcher implements RequestHandlers {
       return Optional.ofNullable(routes.find(path.text()))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
           .map(route -> RequestHead.parse(api, route, method, path, target, headers, origin))
-          .map(head -> new RouteHandler(head, true, audit));
+          .map(head -> new RouteHandler(head, true, audit, intake));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.cache.view.ViewReads;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.security.AclConfig;
 import org.consulkv.environment.StartRollback;
@@ -66,6 +67,7 @@ import org.consulkv.http.route.BodyDecoder;
 import org.consulkv.http.route.IntendedAgent;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.WriteOrder;
 import org.consulkv.http.security.acl.AclRoutes;
 import org.consulkv.http.security.acl.DisabledAclRoutes;
 import org.consulkv.http.security.audit.AccessLog;
@@ -82,6 +84,7 @@ import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.upgrade.ClusterUpgrade;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.WaitTimes;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
@@ -166,11 +169,11 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static void serveCalls(
-      Agent agent, ApiDispatcher api, Supplier<EventLoop> loops, AuditLog audit) {
-    AgentConfig config = agent.config();
+      Agent agent, ApiDispatcher dispatcher, Supplier<EventLoop> loops, AuditLog audit) {
+    ApiConfig config = dispatcher.api().config();
     new ForwardedRequestHandler(
             (method, target, headers, origin) ->
-                api.openForwarded(method, target, headers, verified(origin, agent)),
+                dispatcher.openForwarded(method, target, headers, verified(origin, agent)),
             config.http().maxHeaderBytes(),
             loops,
             agent.cluster().positions(),
@@ -179,10 +182,9 @@ public final class HttpServer implements AutoCloseable {
         .addTo(
             agent.rpc(),
             Math.max(
-                HttpLimits.BODY_BYTES,
-                Math.max(api.config().maxValueBytes(), api.config().maxTxnBytes())));
+                HttpLimits.BODY_BYTES, Math.max(config.maxValueBytes(), config.maxTxnBytes())));
     if (audit.isEnabled()) {
-      agent.rpc().audit().connect(new AuditedCalls(audit, api.access()));
+      agent.rpc().audit().connect(new AuditedCalls(audit, dispatcher.api().access()));
     }
     LOG.atDebug()
         .addKeyValue("methods", agent.rpc().names())
@@ -212,10 +214,8 @@ public final class HttpServer implements AutoCloseable {
   private static ApiDispatcher api(Agent agent, AuditLog audit) {
     ApiConfig config = ApiConfig.of(agent.config());
     AgentConfig agentConfig = agent.config();
-    var waits = new WaitTimes(agent.randomSource(), config.defaultWait(), config.maxWait());
-    Executor mayBlock = agent.resources().blocking();
-    var forwarder = new RequestForwarder(agent, waits, mayBlock);
-
+    QueryConfig queries = agentConfig.queries();
+    var waits = new WaitTimes(agent.randomSource(), queries.defaultTime(), queries.maxTime());
     Authenticator access =
         new Authenticator(
             agentConfig.acl().enabled()
@@ -239,9 +239,7 @@ public final class HttpServer implements AutoCloseable {
         new ReadHandler(
             () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
             agent.server().map(Server::tokens),
-            agent.randomSource(),
-            config.defaultWait(),
-            config.maxWait(),
+            waits,
             requested -> agent.router().waitLimit(requested),
             agent.metrics().counter(CounterMetric.RPC_QUERY),
             views);
@@ -261,7 +259,11 @@ public final class HttpServer implements AutoCloseable {
             new Api(
                 config,
                 gateway,
-                forwarder,
+                new Envelope.Target("", agent.router()::knows, false),
+                agent.router(),
+                new RequestForwarder(agent, waits),
+                agent.cluster().retryableWrites(),
+                new WriteOrder(),
                 access,
                 bodies,
                 agent.clock(),
@@ -277,7 +279,8 @@ public final class HttpServer implements AutoCloseable {
                     () -> agent.members(false).size() <= 1,
                     () -> agent.server().filter(HttpServer::isUpgrading).isPresent(),
                     IntendedAgent::isOnNetworkInterface)),
-            routes(agent, config, reading, mayBlock, dispatcher),
+            routes(agent, config, reading, waits, dispatcher),
+            new RequestIntake(agent, waits),
             audit,
             new AccessLog(agent.cluster().requestLog())));
     return dispatcher.join();
@@ -297,7 +300,7 @@ public final class HttpServer implements AutoCloseable {
       Agent agent,
       ApiConfig config,
       ReadHandler reading,
-      Executor mayBlock,
+      WaitTimes waits,
       CompletableFuture<ApiDispatcher> dispatcher) {
     var restarts = new ProxyRestarts(agent.clock(), agent.cluster().router().timers());
     var kv = new KvRoutes(reading, agent.cluster(), agent.clock(), restarts);
@@ -314,7 +317,7 @@ public final class HttpServer implements AutoCloseable {
         initial,
         () -> {
           Routes routes = kvAndStatus.get();
-          addRemaining(agent, config, reading, mayBlock, restarts, routes);
+          addRemaining(agent, config, reading, waits, restarts, routes);
           new FindingsRoute(dispatcher.join()::open).addTo(routes);
           routes.measure(agent.metrics(), config.nodeName());
           ExcludedEndpoints.addTo(routes);
@@ -326,7 +329,7 @@ public final class HttpServer implements AutoCloseable {
       Agent agent,
       ApiConfig config,
       ReadHandler reading,
-      Executor mayBlock,
+      WaitTimes waits,
       ProxyRestarts restarts,
       Routes routes) {
     new TxnRoutes(
@@ -342,7 +345,7 @@ public final class HttpServer implements AutoCloseable {
     new EventRoutes(reading, agent.events()).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
 
-    new HealthRoutes(reading, config.streaming()).addTo(routes);
+    new HealthRoutes(reading, agent.config().queries().streaming()).addTo(routes);
     new RegisterRoutes(config.datacenter()).addTo(routes);
     new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
@@ -360,8 +363,9 @@ public final class HttpServer implements AutoCloseable {
             agent.resources().requestWorkers("query"),
             agent.resources().openRequests(),
             agent.router().timers());
+    Executor mayBlock = agent.resources().blocking();
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
-    addLocal(agent, config, filters, mayBlock, restarts, routes);
+    addLocal(agent, config, filters, waits, restarts, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
     new DiagnosticsRoutes(
@@ -391,10 +395,10 @@ public final class HttpServer implements AutoCloseable {
       Agent agent,
       ApiConfig config,
       LocalFilters filters,
-      Executor mayBlock,
+      WaitTimes waits,
       ProxyRestarts restarts,
       Routes routes) {
-    WaitTimes waits = new WaitTimes(agent.randomSource(), config.defaultWait(), config.maxWait());
+    Executor mayBlock = agent.resources().blocking();
     var changes = new LocalChanges(agent, mayBlock);
     var registry =
         new RegistryChoice(agent.cluster(), agent.local(), agent.config().agentless().enabled());

@@ -23,9 +23,9 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
-/// Receives a request to a route, and passes it to the gateway unless HTTP itself has a reason to
-/// refuse it: a blocked endpoint, the method, the client's network, or a parameter. Refusals pass
-/// the gateway too, so that they are audited.
+/// Receives a request to a route, and passes it to the [RequestIntake] unless HTTP itself has a
+/// reason to refuse it: a blocked endpoint, the method, the client's network, or a parameter.
+/// Refusals pass the gateway, so that they are audited.
 ///
 /// Threading: the connection's event loop.
 final class RouteHandler implements RequestHandler {
@@ -54,13 +54,15 @@ final class RouteHandler implements RequestHandler {
   private final RequestHead head;
   private final boolean mayWrite;
   private final AuditLog audit;
+  private final RequestIntake intake;
   private @Nullable CompletableFuture<Void> largeAdmitted;
 
   /// @param mayWrite false for a write from outside `allow_write_http_from`
-  RouteHandler(RequestHead head, boolean mayWrite, AuditLog audit) {
+  RouteHandler(RequestHead head, boolean mayWrite, AuditLog audit, RequestIntake intake) {
     this.head = head;
     this.mayWrite = mayWrite;
     this.audit = audit;
+    this.intake = intake;
   }
 
   @Override
@@ -110,39 +112,21 @@ final class RouteHandler implements RequestHandler {
       } else if (RequestBudget.isLarge(request)) {
         request.follow(
             admitLarge().handle((_, denial) -> Optional.ofNullable(denial)),
-            denial ->
-                denial.ifPresentOrElse(reason -> refuse(request, reason), () -> serve(request)));
+            denial -> denial.ifPresentOrElse(request.passes()::refuse, () -> serve(request)));
       } else {
         serve(request);
       }
     } catch (ApiException refused) {
-      refuse(request, refused);
+      request.passes().refuse(refused);
     }
   }
 
   private void serve(ApiRequest request) {
     if (EventStream.isRequestedBy(request)) {
       request.passes().serveHere(true, () -> EventStream.open(request));
-      return;
-    }
-    RuntimeException overload = head.api().forwarder().refuseOnArrival(request);
-    if (overload == null) {
-      head.api().forwarder().serveInTurn(request, reason -> refuseCheaply(request, reason));
     } else {
-      refuseCheaply(request, overload);
+      intake.serve(request);
     }
-  }
-
-  private void refuseCheaply(ApiRequest request, RuntimeException reason) {
-    if (audit.isEnabled()) {
-      refuse(request, reason);
-    } else {
-      request.sendError(reason);
-    }
-  }
-
-  private void refuse(ApiRequest request, Throwable reason) {
-    request.passes().serveHere(false, () -> request.fail(reason));
   }
 
   /// Returns the step that answers a request which must not reach its endpoint; otherwise null.
@@ -157,19 +141,15 @@ final class RouteHandler implements RequestHandler {
       return () -> request.send(request.reply(500).errorKind(ErrorKind.BAD_REQUEST));
     }
     if (request.origin().isEmpty() && isBlocked()) {
-      return text(
-          request,
-          request.reply(403).errorKind(ErrorKind.BLOCKED),
-          "Endpoint is blocked by agent configuration");
+      Response reply = request.reply(403).errorKind(ErrorKind.BLOCKED);
+      return () -> request.send(reply.plainText("Endpoint is blocked by agent configuration"));
     }
     if (head.methodName().equals("OPTIONS")) {
       return () -> sendAllowedMethods(request);
     }
     if (!head.hasMethod()) {
-      return text(
-          request,
-          request.reply(405).header(Headers.ALLOW, head.route().allowWhenRefused()),
-          "method " + head.methodName() + " not allowed");
+      Response reply = request.reply(405).header(Headers.ALLOW, head.route().allowWhenRefused());
+      return () -> request.send(reply.plainText("method " + head.methodName() + " not allowed"));
     }
     if (!mayWrite) {
       throw new ApiException(ErrorKind.FORBIDDEN, ErrorKind.BLOCKED, "Access is restricted");
@@ -199,10 +179,6 @@ final class RouteHandler implements RequestHandler {
       }
     }
     return false;
-  }
-
-  private Runnable text(ApiRequest request, Response reply, String message) {
-    return () -> request.send(reply.plainText(message));
   }
 
   private void sendAllowedMethods(ApiRequest request) {

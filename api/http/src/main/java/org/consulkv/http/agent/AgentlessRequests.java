@@ -194,16 +194,12 @@ public final class AgentlessRequests {
   void deregister(ApiRequest request, String serviceId, String checkId) {
     long registrant = RegistrantHeader.of(request).id();
     request.follow(
-        request.arrival().detectAbandonment(),
-        _ ->
+        request.passes().detectAbandonment(),
+        arrival ->
             execute(
                 request,
                 new AgentlessOperations.Deregister(
-                    serviceId,
-                    checkId,
-                    registrant,
-                    request.arrival().delay(),
-                    instanceAddress(request)),
+                    serviceId, checkId, registrant, arrival.delay(), instanceAddress(request)),
                 request::ok));
   }
 
@@ -222,7 +218,7 @@ public final class AgentlessRequests {
     if (Presences.isRequestedBy(request)) {
       request.responder().markAgentless();
       presences.open(request, new CheckTarget(id, registrant, instanceAddress(request)), "", beat);
-    } else if (request.arrival().isAbandoned()
+    } else if (request.passes().arrival().isAbandoned()
         && registrant != 0
         && status != CheckStatus.CRITICAL) {
       // Our clients never half-close. This one has timed out, and may since have reported a
@@ -311,12 +307,12 @@ public final class AgentlessRequests {
   /// @param action takes the time that the request has waited in this agent
   private void change(ApiRequest request, Function<Duration, Action<Void>> action, Runnable then) {
     request.follow(
-        request.arrival().detectAbandonment(),
-        abandoned -> {
-          if (abandoned && request.arrival().delay().isPositive()) {
+        request.passes().detectAbandonment(),
+        arrival -> {
+          if (arrival.isAbandoned() && arrival.delay().isPositive()) {
             throw givenUp();
           }
-          execute(request, action.apply(request.arrival().delay()), then);
+          execute(request, action.apply(arrival.delay()), then);
         });
   }
 

@@ -269,7 +269,7 @@ public final class CheckRoutes {
   private void heartbeat(ApiRequest request, CheckStatus status, String output) {
     String id = request.restText();
     request.follow(
-        request.arrival().detectAbandonment(),
+        request.passes().detectAbandonment(),
         _ ->
             registry.choose(
                 request,
@@ -311,7 +311,7 @@ public final class CheckRoutes {
     Check before = authorize(request, id);
     long registrant = RegistrantHeader.of(request).id();
     registrations.requireHolder(before.serviceId(), registrant); // before its token is kept
-    if (request.arrival().isAbandoned()) {
+    if (request.passes().arrival().isAbandoned()) {
       Beat.of(status.text(), output)
           .asAbandoned()
           .requireNoRevival(before.status(), before.output());

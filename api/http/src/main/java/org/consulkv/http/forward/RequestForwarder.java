@@ -5,31 +5,25 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.http.forward.ForwardedWaits.TimelineChanged;
-import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Forwarder;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.retry.RetryLoop;
-import org.consulkv.routing.retry.RetryableWrites;
 import org.consulkv.routing.retry.Routable;
 import org.consulkv.routing.router.Positions;
 import org.consulkv.routing.router.ReplyHeader;
@@ -52,7 +46,6 @@ import org.consulkv.server.engine.gateway.Redirect;
 import org.consulkv.server.engine.log.AttemptRefusedException;
 import org.consulkv.server.engine.log.TermPosition;
 import org.consulkv.server.engine.log.WriteAttempt;
-import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.state.acl.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -78,15 +71,9 @@ public final class RequestForwarder implements Forwarder {
   private final Router router;
   private final Positions positions;
   private final StreamingForwarder streams;
-  private final RetryableWrites retryable;
-
-  /// Null on a client agent.
-  private final @Nullable StartupReads startup;
-
   private final ForwardedWaits waiting;
 
-  /// @param mayBlock runs blocking work
-  public RequestForwarder(Agent agent, WaitTimes waits, Executor mayBlock) {
+  public RequestForwarder(Agent agent, WaitTimes waits) {
     this.agent = agent;
     this.waits = waits;
     Timers timers = agent.router().timers();
@@ -96,74 +83,8 @@ public final class RequestForwarder implements Forwarder {
             QueueLimits.of(MAX_WAITING, MAX_WAIT, timers, Overload.of("large requests")));
     router = agent.router();
     positions = agent.cluster().positions();
-    retryable = agent.cluster().retryableWrites();
-    streams = new StreamingForwarder(timers, positions, mayBlock);
-    startup = agent.server().map(it -> new StartupReads(agent, it.replica(), waits)).orElse(null);
+    streams = new StreamingForwarder(timers, positions, agent.resources().blocking());
     waiting = new ForwardedWaits(agent);
-  }
-
-  @Override
-  public boolean knows(String datacenter) {
-    return router.knows(datacenter);
-  }
-
-  @Override
-  public @Nullable RuntimeException refuseOnArrival(ApiRequest request) {
-    Placement placement = request.passes().placement();
-    boolean isWrite = request.isWrite();
-    if (placement != (isWrite ? Placement.LEADER : Placement.HEALTHY_SERVER)) {
-      return null;
-    }
-    Exchange exchange = request.exchange();
-    AdmissionQueue queue = queueOf(request);
-    boolean mayBeDead = queue.isOverloaded() || exchange.isFirstOfConnection();
-    if (!mayBeDead || !isOrdinaryHere(request)) {
-      return null;
-    }
-    // Only the operation of a read knows whether it has priority.
-    boolean isRefusable = isWrite && queue.isOverloaded();
-    if (!isRefusable && !exchange.hasClientGivenUp(0)) {
-      return null;
-    }
-    CallerId caller = RequestBudget.knownCallerId(request);
-    RuntimeException refusal = isRefusable ? queue.refuseOnArrival(caller) : null;
-    if (refusal == null && exchange.hasClientGivenUp(0)) {
-      refusal = queue.dropOnArrival();
-    }
-    if (refusal != null) {
-      request.api().gateway().countRefusal(caller, isWrite);
-    }
-    return refusal;
-  }
-
-  @Override
-  public void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
-    if (startup == null) {
-      request.passes().serve();
-    } else {
-      startup.serveInTurn(request, refuse);
-    }
-  }
-
-  /// The queue that a request will most likely reach on this agent.
-  private AdmissionQueue queueOf(ApiRequest request) {
-    Api api = request.api();
-    if (request.isWrite()) {
-      return router.leads() ? api.gateway().admission().writes() : router.forwarding().writes();
-    }
-    return api.isServer() ? api.gateway().admission().reads() : router.forwarding().reads();
-  }
-
-  private boolean isOrdinaryHere(ApiRequest request) {
-    WriteAttempt attempt = request.exchange().attempt();
-    return (request.head().datacenter().isEmpty() || !router.isRemote(request.head().datacenter()))
-        && (attempt == null || !attempt.isInquiry())
-        && request.passes().priority() == Priority.ORDINARY;
-  }
-
-  @Override
-  public CompletableFuture<@Nullable WriteAttempt> beginWrite() {
-    return retryable.begin();
   }
 
   @Override
@@ -317,7 +238,7 @@ public final class RequestForwarder implements Forwarder {
       if (blocks()) {
         traits.add(Trait.BLOCKS);
       }
-      if ((!request.head().datacenter().isEmpty() && router.isRemote(request.head().datacenter()))
+      if (request.head().namesOtherDatacenter()
           || (request.route().path().equals("/v1/query/")
               && request.head().path().text().endsWith("/execute"))) {
         traits.add(Trait.INDIRECT);

@@ -15,7 +15,6 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Admitted;
@@ -61,9 +60,7 @@ public final class ReadHandler {
   public ReadHandler(
       Supplier<ReplicaStatus.Contact> contact,
       Optional<ServerTokens> permissions,
-      RandomSource randomSource,
-      Duration defaultWait,
-      Duration maxWait,
+      WaitTimes times,
       Function<Duration, Optional<Duration>> serverLimit,
       Counter queries,
       ViewReads views) {
@@ -72,7 +69,7 @@ public final class ReadHandler {
     this.contact = contact;
     this.permissions = permissions;
     this.queries = queries;
-    times = new WaitTimes(randomSource, defaultWait, maxWait);
+    this.times = times;
   }
 
   /// Reads the options of a request. Reads about services may be stale by default, up to

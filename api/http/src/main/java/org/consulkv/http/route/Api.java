@@ -1,13 +1,13 @@
 package org.consulkv.http.route;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.util.concurrent.Executor;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.Clock;
 import org.consulkv.routing.acl.Authenticator;
+import org.consulkv.routing.retry.RetryableWrites;
+import org.consulkv.routing.router.Router;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -16,94 +16,30 @@ import org.consulkv.server.engine.gateway.Gateway;
 
 /// The parts of an agent that all requests use.
 ///
-/// Threading: immutable, so thread-safe.
-public final class Api {
-  private final ApiConfig config;
-  private final Gateway gateway;
-  private final Envelope.Target target;
-  private final Forwarder forwarder;
-  private final Authenticator access;
-  private final BodyDecoder bodies;
-  final WriteOrder writeOrder = new WriteOrder();
-
-  private final Clock clock;
-  private final Executor mayBlock;
-  private final boolean isServer;
-  private final IntendedAgent intendedAgent;
-  private final byte[] commonHeaders;
-
-  public Api(
-      ApiConfig config,
-      Gateway gateway,
-      Forwarder forwarder,
-      Authenticator access,
-      BodyDecoder bodies,
-      Clock clock,
-      Executor mayBlock,
-      boolean isServer,
-      IntendedAgent intendedAgent) {
-    this.intendedAgent = intendedAgent;
-    this.clock = clock;
-    this.mayBlock = mayBlock;
-    this.config = config;
-    this.gateway = gateway;
-    this.forwarder = forwarder;
-    target = new Envelope.Target("", forwarder::knows, false);
-    this.access = access;
-    this.bodies = bodies;
-
-    this.isServer = isServer;
-    String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
-    commonHeaders = policy.getBytes(ISO_8859_1);
-  }
-
-  public ApiConfig config() {
-    return config;
-  }
-
-  /// For a request that names no datacenter.
-  Envelope.Target target() {
-    return target;
-  }
-
-  public Gateway gateway() {
-    return gateway;
-  }
-
-  public Forwarder forwarder() {
-    return forwarder;
-  }
-
-  public Authenticator access() {
-    return access;
-  }
-
-  BodyDecoder bodies() {
-    return bodies;
-  }
-
-  public Clock clock() {
-    return clock;
-  }
-
-  /// Runs each task on a thread of its own.
-  public Executor mayBlock() {
-    return mayBlock;
-  }
-
-  public IntendedAgent intendedAgent() {
-    return intendedAgent;
-  }
-
-  public boolean isServer() {
-    return isServer;
-  }
+/// Threading: thread-safe.
+///
+/// @param target for a request that names no datacenter
+/// @param mayBlock runs each task on a thread of its own
+public record Api(
+    ApiConfig config,
+    Gateway gateway,
+    Envelope.Target target,
+    Router router,
+    Forwarder forwarder,
+    RetryableWrites retryableWrites,
+    WriteOrder writeOrder,
+    Authenticator access,
+    BodyDecoder bodies,
+    Clock clock,
+    Executor mayBlock,
+    boolean isServer,
+    IntendedAgent intendedAgent) {
 
   /// A response with the headers that all endpoints share.
   ///
   /// @param settings of the agent that the client is connected to
   public Response reply(int status, ResponseSettings settings) {
-    Response reply = Response.of(status).headerLines(commonHeaders);
+    Response reply = Response.of(status).headerLines(config.commonHeaders().shared());
     return settings.translates() ? reply.headerLines(Headers.TRANSLATED) : reply;
   }
 

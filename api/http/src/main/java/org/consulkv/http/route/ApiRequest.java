@@ -1,6 +1,5 @@
 package org.consulkv.http.route;
 
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -35,9 +34,6 @@ public final class ApiRequest {
   private final GatewayPasses passes = new GatewayPasses(this);
   private final Responder responder = new Responder(this);
 
-  /// Null for a read, whose order does not matter.
-  private final @Nullable Arrival arrival;
-
   /// The client's request if this is [one of its reads][#readFor].
   private final @Nullable ApiRequest whole;
 
@@ -55,7 +51,6 @@ public final class ApiRequest {
     this.head = head;
     this.whole = whole;
     startNanos = head.api().clock().nanos();
-    arrival = head.isWrite() || head.route().has(Route.Trait.PRESENCE) ? new Arrival(this) : null;
     this.exchange = audited.apply(exchange, this);
   }
 
@@ -101,10 +96,6 @@ public final class ApiRequest {
 
   public Responder responder() {
     return responder;
-  }
-
-  public Arrival arrival() {
-    return Objects.requireNonNull(arrival, "the order of reads is not kept");
   }
 
   /// The time of [Api#clock] at which the request arrived.

@@ -1,13 +1,17 @@
 package org.consulkv.http.route;
 
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.route.Responder.State;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.routing.retry.RetryLoop;
 import org.consulkv.routing.retry.Routable;
 import org.consulkv.server.engine.error.ApiException;
@@ -53,6 +57,10 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
 
   private final ApiRequest request;
   private Standing standing = UNKNOWN;
+  private Arrival arrival = Arrival.PROMPT;
+
+  /// Null unless the request has a place in the [WriteOrder].
+  private WriteOrder.@Nullable Turn turn;
 
   /// That of the last pass; null before the first.
   private @Nullable Envelope envelope;
@@ -64,22 +72,64 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
     this.request = request;
   }
 
-  /// Begins the first pass, which forwards the request or calls its endpoint.
+  /// Begins the first pass, which forwards the request or calls its endpoint. A write waits until
+  /// those that must precede it are answered.
   public void serve() {
     if (request.isWrite()) {
-      request.arrival().inTurn(this::serveNow);
-    } else {
-      serveNow();
+      if (request.route().has(Route.Trait.ORDERED) || request.route().has(Route.Trait.PRESENCE)) {
+        // A reset closes the socket as soon as this request has been read.
+        arrival = arrival.observed(request.exchange().sinceArrival(), false);
+      }
+      turn = request.api().writeOrder().enter(request);
     }
+    if (turn == null || turn.start().state() == Future.State.SUCCESS) {
+      serveNow();
+      return;
+    }
+    request.follow(
+        turn.start(),
+        _ -> {
+          arrival = arrival.afterTurn(request.nanosHere());
+          serveNow();
+        });
+  }
+
+  void endTurn() {
+    if (turn != null) {
+      turn.end();
+    }
+  }
+
+  public Arrival arrival() {
+    return arrival;
+  }
+
+  /// Updates the [#arrival], and completes on the event loop. A request that has waited in a frozen
+  /// agent is read before the end of its connection. So the event loop first polls its sockets
+  /// again, as it does before a task that another task has scheduled.
+  public CompletableFuture<Arrival> detectAbandonment() {
+    var result = new CompletableFuture<Arrival>();
+    Exchange exchange = request.exchange();
+    EventLoop loop = exchange.loop();
+    Runnable test =
+        () -> {
+          boolean hasLeft = request.origin().isEmpty() && exchange.hasClientLeft();
+          arrival = arrival.observed(exchange.sinceArrival(), hasLeft);
+          result.complete(arrival);
+        };
+    loop.execute(() -> {
+      var _ = loop.schedule(test, 0, TimeUnit.NANOSECONDS);
+    });
+    return result;
   }
 
   private void serveNow() {
     Route route = request.route();
     if (route.beginsRetryableWrite(request)) {
-      request.follow(request.api().forwarder().beginWrite(), attempt -> begin(charge(), attempt));
+      request.follow(request.api().retryableWrites().begin(), attempt -> begin(charge(), attempt));
     } else if (route.has(Route.Trait.PRESENCE) && request.origin().isEmpty()) {
       // Another agent could not find that out.
-      request.follow(request.arrival().detectAbandonment(), _ -> begin(charge(), null));
+      request.follow(detectAbandonment(), _ -> begin(charge(), null));
     } else {
       begin(charge(), request.exchange().attempt());
     }
@@ -113,6 +163,20 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
   public void serveHere(boolean counts, Runnable step) {
     envelope = enclose(false, counts ? charge() : Charge.exempt(), null);
     gateway().admit(envelope, Admission.here(adopting(false, step), this::fail));
+  }
+
+  /// Fails a request before its first pass. It passes the gateway, so that it is audited.
+  public void refuse(Throwable reason) {
+    serveHere(false, () -> fail(reason));
+  }
+
+  /// As [#refuse], for one of very many requests: without an audit log it skips the gateway.
+  public void shed(RuntimeException reason) {
+    if (request.audit().equals(AuditTrail.NONE)) {
+      request.sendError(reason);
+    } else {
+      refuse(reason);
+    }
   }
 
   /// Checks the permissions again, for responses that are sent later or stay open.
@@ -160,6 +224,7 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
     RequestHead head = request.head();
     Api api = head.api();
     RequestOrigin origin = head.origin();
+    String local = api.config().datacenter();
     boolean checksToken = usesToken && !ViewedRequests.includes(head);
     boolean ignoresToken = api.access().isEnabled() && !checksToken;
     CallerId address = RequestOrigin.addressOf(request);
@@ -169,7 +234,7 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
             address,
             ignoresToken ? Caller.unauthenticated(request.audit()).from(address) : null,
             checksToken ? this : _ -> {}),
-        origin == null ? Envelope.Sender.CLIENT : origin.sender(api.config().datacenter()),
+        origin == null ? Envelope.Sender.CLIENT : Envelope.Sender.agent(origin.seenIndex(local)),
         api.target().in(head.datacenter()),
         priority(),
         deadline(),
@@ -201,7 +266,7 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
 
   @Override
   public Placement placement() {
-    boolean isLate = request.route().has(Route.Trait.PRESENCE) && request.arrival().isLate();
+    boolean isLate = request.route().has(Route.Trait.PRESENCE) && arrival.isLate();
     return isLate ? Placement.AGENT : request.head().placement();
   }
 
@@ -217,7 +282,8 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
   @Override
   public Duration age() {
     if (request.isWrite()) {
-      return request.arrival().age();
+      long nanos = request.nanosHere() - arrival.turnWaitNanos();
+      return request.exchange().age().plus(arrival.delay()).plusNanos(nanos);
     }
     return request.query().has("index")
         ? request.exchange().age().plusNanos(request.nanosHere())

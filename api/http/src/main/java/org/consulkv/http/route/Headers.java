@@ -71,7 +71,7 @@ public final class Headers {
     return lines("Content-Type: application/json", "X-Consul-Next-Cursor: " + cursor);
   }
 
-  private static byte[] line(String text) {
+  static byte[] line(String text) {
     return lines(text);
   }
 

@@ -96,7 +96,7 @@ public final class RequestBudget {
   private static boolean leavesDatacenter(RequestHead head) {
     Api api = head.api();
     return head.placement() != Placement.AGENT
-        && api.gateway().leavesDatacenter(head.datacenter(), api.forwarder()::knows);
+        && api.gateway().leavesDatacenter(head.datacenter(), api.router()::knows);
   }
 
   /// Completes with the caller's identity before its request is forwarded, and never fails. A token

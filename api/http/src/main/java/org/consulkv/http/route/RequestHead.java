@@ -95,6 +95,12 @@ public record RequestHead(
     return dc.isEmpty() ? query.first("datacenter") : dc;
   }
 
+  /// Whether the parameters name another datacenter than that of this agent.
+  public boolean namesOtherDatacenter() {
+    String named = datacenter();
+    return !named.isEmpty() && !named.equals(api.config().datacenter());
+  }
+
   /// The caller's token: `?token`, then `X-Consul-Token`, then a bearer token; empty if there is
   /// none.
   public String token() {

@@ -5,7 +5,6 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.ReplyHeader;
 import org.consulkv.routing.tls.NodeClaims;
-import org.consulkv.server.engine.gateway.Envelope;
 
 /// The agent and client that a forwarded request came from.
 ///
@@ -51,15 +50,9 @@ public record RequestOrigin(
             ReplyHeader.of(own.datacenter(), own.cluster(), Math.max(index, own.index()), false)));
   }
 
-  private long seenIndex(String of) {
+  /// The latest index of a datacenter that the agents on the way have seen; 0 if there is none.
+  long seenIndex(String of) {
     return seen.filter(state -> state.datacenter().equals(of)).map(ReplyHeader::index).orElse(0L);
-  }
-
-  /// Describes the sender to the gateway.
-  ///
-  /// @param local the datacenter of this server
-  Envelope.Sender sender(String local) {
-    return Envelope.Sender.agent(seenIndex(local));
   }
 
   /// Replaces the node and datacenter that a caller claims by those that it may act for. Every

@@ -128,9 +128,7 @@ public final class Responder {
     }
     state = State.ANSWERED;
     RequestHead head = request.head();
-    if (head.isWrite()) {
-      request.arrival().answered();
-    }
+    request.passes().endTurn();
     request.exchange().send(reply.reportsWrite(head.isWrite()));
     if (head.origin() == null && !request.isPartOfAnother() && head.hasMethod()) {
       head.method().recorder().record(request.nanosHere(), reply.status());

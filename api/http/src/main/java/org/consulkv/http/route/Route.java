@@ -363,12 +363,11 @@ public final class Route {
 
   /// Whether this agent makes the first attempt of a write that survives a failover.
   boolean beginsRetryableWrite(ApiRequest request) {
-    String datacenter = request.head().datacenter();
     return has(Trait.RETRYABLE)
         && request.isWrite()
         && request.origin().isEmpty()
         && request.passes().placement() != Placement.AGENT
-        && (datacenter.isEmpty() || datacenter.equals(request.api().config().datacenter()));
+        && !request.head().namesOtherDatacenter();
   }
 
   /// Whether requests have priority, and use the memory of their caller's

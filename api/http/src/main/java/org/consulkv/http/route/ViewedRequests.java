@@ -22,7 +22,7 @@ public final class ViewedRequests {
     QueryString query = head.query();
     return (hasRows || route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED))
         && !query.has("consistent")
-        && (mayBeStale(head) || (hasRows && query.has("index") && !leavesDatacenter(head)));
+        && (mayBeStale(head) || (hasRows && query.has("index") && !head.namesOtherDatacenter()));
   }
 
   /// Whether a parameter or the agent's configuration may permit a stale answer.
@@ -38,22 +38,17 @@ public final class ViewedRequests {
   /// A token that this server does not know may be a local one of the other datacenter, so that one
   /// decides each time.
   private static boolean asksOtherDatacenter(RequestHead head) {
-    return leavesDatacenter(head)
+    return head.namesOtherDatacenter()
         && head.query().has("cached")
         && head.methodName().equals("GET")
         && head.origin() == null
-        && head.api().forwarder().knows(head.datacenter())
+        && head.api().router().knows(head.datacenter())
         && head.api().access().isValid(head.effectiveToken());
-  }
-
-  private static boolean leavesDatacenter(RequestHead head) {
-    String named = head.datacenter();
-    return !named.isEmpty() && !named.equals(head.api().config().datacenter());
   }
 
   /// The datacenter whose data the request reads.
   public static String datacenter(RequestHead head) {
-    return leavesDatacenter(head) ? head.datacenter() : head.api().config().datacenter();
+    return head.namesOtherDatacenter() ? head.datacenter() : head.api().config().datacenter();
   }
 
   /// Lets a server answer a request that the cache cannot.

@@ -167,6 +167,20 @@ public final class WriteOrder {
     }
   }
 
+  /// Returns null unless it is a write of this agent's own client, whose order is kept.
+  @Nullable Turn enter(ApiRequest request) {
+    WriteSubjects subjects = request.route().subjects();
+    if (subjects == null || request.origin().isPresent()) {
+      return null;
+    }
+    return enter(
+        request.effectiveToken(),
+        subjects.mayGiveUp().test(request),
+        subjects.of(request),
+        () -> RequestBudget.knownCallerId(request),
+        request.exchange().bodyLength());
+  }
+
   /// @param mayGiveUp false only if no subject is given up
   /// @param subjects called at most once, on any thread; must not throw
   /// @param caller called at once if the write must wait

@@ -128,8 +128,8 @@ public final class LeaderPresences {
 
   /// Adds how long the request has waited, and whether its client has left.
   public static Beat asReceived(ApiRequest request, Beat beat) {
-    return (request.arrival().isAbandoned() ? beat.asAbandoned() : beat)
-        .withAge(request.arrival().delay());
+    Arrival arrival = request.passes().arrival();
+    return (arrival.isAbandoned() ? beat.asAbandoned() : beat).withAge(arrival.delay());
   }
 
   private CompletableFuture<Presences.Registration> send(

@@ -159,10 +159,10 @@ public final class Presences {
   /// Completes on the event loop, and fails if the client has closed the request by then.
   static CompletableFuture<Void> requireClient(ApiRequest request) {
     return request
-        .arrival()
+        .passes()
         .detectAbandonment()
-        .thenAccept(abandoned -> {
-          if (abandoned) {
+        .thenAccept(arrival -> {
+          if (arrival.isAbandoned()) {
             throw ApiRequest.badRequest("?presence needs a connection that stays open");
           }
         });

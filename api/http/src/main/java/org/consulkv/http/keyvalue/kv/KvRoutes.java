@@ -392,7 +392,7 @@ public final class KvRoutes {
     Consumer<Void> acknowledge = _ -> request.json(json -> json.writeBoolean(true));
     if (Presences.isRequestedBy(request)) {
       presences.open(request, new KeyTarget(key), datacenter, heartbeat.beat());
-    } else if (request.arrival().isLate()) {
+    } else if (request.passes().arrival().isLate()) {
       request.follow(
           presences.sendLate(request, new KeyTarget(key), datacenter, heartbeat.beat()),
           acknowledge);

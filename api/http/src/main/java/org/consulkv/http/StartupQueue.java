@@ -1,4 +1,4 @@
-package org.consulkv.http.forward;
+package org.consulkv.http;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,10 @@
-package org.consulkv.http.forward;
+package org.consulkv.http;
 
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.consulkv.http.forward.StartupQueue.Outcome;
+import org.consulkv.http.StartupQueue.Outcome;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.read.ReadOptions;
@@ -73,8 +72,8 @@ final class StartupReads {
     return RpcErrors.isOutage(failure) || LogErrors.isNoLeader(failure);
   }
 
-  /// As [Forwarder#serveInTurn].
-  void serveInTurn(ApiRequest request, Consumer<RuntimeException> refuse) {
+  /// Serves a request: at once, unless it is a read, and many are waiting for the first leader.
+  void serveInTurn(ApiRequest request) {
     StartupQueue queue = queueOf(request);
     if (queue == null || queue.isOpen() || queue.tryPass(() -> hasEnded(request))) {
       request.passes().serve();
@@ -93,16 +92,16 @@ final class StartupReads {
         outcome,
         (ending, cancelled) -> {
           if (cancelled == null) {
-            exchange.loop().execute(() -> resume(request, ending, refuse));
+            exchange.loop().execute(() -> resume(request, ending));
           }
         });
   }
 
-  private void resume(ApiRequest request, Outcome outcome, Consumer<RuntimeException> refuse) {
+  private void resume(ApiRequest request, Outcome outcome) {
     if (outcome == Outcome.NO_ROOM) {
-      refuse.accept(OverloadException.REFUSAL.of(false));
+      request.passes().shed(OverloadException.REFUSAL.of(false));
     } else if (outcome == Outcome.TIMED_OUT && isUnanswerable(request)) {
-      refuse.accept(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
+      request.passes().shed(new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER));
     } else {
       request.follow(CompletableFuture.completedFuture(outcome), _ -> request.passes().serve());
     }
@@ -119,8 +118,7 @@ final class StartupReads {
         || !isStarting()
         || request.exchange().isForwarded()
         || request.passes().placement() != Placement.HEALTHY_SERVER
-        || (!request.head().datacenter().isEmpty()
-            && agent.router().isRemote(request.head().datacenter()))) {
+        || request.head().namesOtherDatacenter()) {
       return null;
     }
     if (request.passes().isLinearizableRead()) {

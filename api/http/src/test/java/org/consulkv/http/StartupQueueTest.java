@@ -1,4 +1,4 @@
-package org.consulkv.http.forward;
+package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.consulkv.http.forward.StartupQueue.Outcome;
+import org.consulkv.http.StartupQueue.Outcome;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.testkit.time.VirtualTime;
