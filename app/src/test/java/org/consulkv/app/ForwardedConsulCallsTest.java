@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.interop.rpc.method.ConsulMethods;
+import org.consulkv.interop.rpc.method.WatchedTranslation;
 import org.consulkv.interop.rpc.wire.Shape;
 import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -112,6 +113,18 @@ class ForwardedConsulCallsTest {
 
     assertThat(asRoot("KVS.Get", "'Key':'b3du','AllowStale':true").at("/Entries/0/Value").asText())
         .isEqualTo("v");
+  }
+
+  @Test
+  void aRedirectEndsTheTranslationAndTheLeaderAnswers() {
+    var translation = new WatchedTranslation(follower.agent);
+    var watched = new ConsulCaller(translation::start);
+
+    JsonNode reply =
+        AGENT.calls(() -> watched.call("Operator.ServerHealth", "{'Token':'" + ROOT + "'}"));
+
+    assertThat(reply.path("Servers")).isNotEmpty();
+    Await.until(() -> translation.future().isCompletedExceptionally());
   }
 
   @Test

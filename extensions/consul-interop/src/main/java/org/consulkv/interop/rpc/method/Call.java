@@ -8,6 +8,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -225,6 +226,17 @@ final class Call extends CallRequest implements Admission {
     }
   }
 
+  /// Ends the remaining steps of a translation. It is no failure of the call, which the [RetryLoop]
+  /// has taken over.
+  private static final class Superseded extends CancellationException {
+    private static final long serialVersionUID = 1;
+  }
+
+  private Superseded handOver(Redirect redirect) {
+    redirected(redirect);
+    return new Superseded();
+  }
+
   private RetryLoop retries() {
     CallForwarder known = Objects.requireNonNullElseGet(forwarder, () -> new CallForwarder(this));
     forwarder = known;
@@ -255,7 +267,7 @@ final class Call extends CallRequest implements Admission {
   void failWith(CompletableFuture<?> step) {
     var _ =
         step.whenComplete((_, failure) -> {
-          if (failure != null) {
+          if (failure != null && !(AsyncErrors.cause(failure) instanceof Superseded)) {
             fail(failure);
           }
         });
@@ -355,7 +367,7 @@ final class Call extends CallRequest implements Admission {
 
               @Override
               public void redirected(Redirect redirect) {
-                Call.this.redirected(redirect);
+                answer.completeExceptionally(handOver(redirect));
               }
 
               @Override
@@ -391,18 +403,15 @@ final class Call extends CallRequest implements Admission {
         });
   }
 
-  /// Continues a translation on the loop if its operation has run here. A redirect drops the rest
+  /// Continues a translation on the loop if its operation has run here. A redirect cancels the rest
   /// of the translation, which the next agent runs from its start.
   <R extends @Nullable Object> CompletableFuture<Routed.Answered<R>> whenAnswered(
       CompletableFuture<Routed<R>> operation) {
     return follow(operation)
-        .thenCompose(routed ->
+        .thenApply(routed ->
             switch (routed) {
-              case Routed.Answered<R> answered -> CompletableFuture.completedFuture(answered);
-              case Routed.Redirected<R>(Redirect redirect) -> {
-                redirected(redirect);
-                yield new CompletableFuture<Routed.Answered<R>>();
-              }
+              case Routed.Answered<R> answered -> answered;
+              case Routed.Redirected<R>(Redirect redirect) -> throw handOver(redirect);
             });
   }
 

@@ -57,7 +57,7 @@ final class Method {
 
   /// Builds and runs the operations of a call whose caller is authenticated.
   interface Translation {
-    /// @return the reply, as [WireEncoder] takes it. It never completes if the call is forwarded
+    /// @return the reply, as [WireEncoder] takes it. It is cancelled if the call is forwarded
     /// @throws ApiException if the request is invalid
     CompletableFuture<? extends JsonNode> answer(Call call);
   }
