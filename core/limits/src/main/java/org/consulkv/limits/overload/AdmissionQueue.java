@@ -244,8 +244,11 @@ public final class AdmissionQueue {
           limit.refused();
           detector.lost();
           detector.refused(now);
-        } else if (ending == Ending.SERVED) {
+        } else if (ending != Ending.UNMEASURED) {
           limit.served(now - startNanos);
+        }
+        if (ending == Ending.TOO_LATE) {
+          detector.lost();
         }
         if (ending != Ending.UNMEASURED) {
           limit.adjust(!waiters.isEmpty(), detector.isOverloaded(), now);
@@ -262,6 +265,8 @@ public final class AdmissionQueue {
   public enum Ending {
     /// Its time shows how busy the servers are.
     SERVED,
+    /// As [#SERVED], but its caller had given up, so the work was wasted.
+    TOO_LATE,
     /// Its time shows nothing: it has failed, or continues without its permit.
     UNMEASURED,
     /// The server to which it was forwarded is overloaded.

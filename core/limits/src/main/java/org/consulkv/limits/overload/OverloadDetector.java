@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 /// harm: 500 callers that each wait for their answer cause one, and so does an import. It is an
 /// overload if work is being wasted, or soon will be. One of these must hold too:
 ///
-/// - One request in twenty was lost: its caller gave up, or the next server refused it. In the
-///   interval before, that was so too, or the queue has grown.
+/// - One request in twenty was lost: its caller gave up, also while it ran, or the next server
+///   refused it. In the interval before, that was so too, or the queue has grown.
 /// - The queue has grown in three intervals, holds more than [#MAX_PATIENT] requests, and is too
 ///   long to be worked off within [#BURST]. This covers callers whose timeouts are invisible, as
 ///   behind a proxy that keeps its connection. Only growth beyond its recent peak counts, because

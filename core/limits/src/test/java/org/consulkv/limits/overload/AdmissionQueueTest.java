@@ -51,18 +51,18 @@ class AdmissionQueueTest {
     return (free != null
             ? CompletableFuture.completedFuture(free)
             : queue.acquire(caller, 0, hasLeft))
-        .thenCompose(this::serve)
+        .thenCompose(permit -> serve(permit, hasLeft))
         .exceptionally(_ -> false);
   }
 
-  private CompletableFuture<Boolean> serve(Permit permit) {
+  private CompletableFuture<Boolean> serve(Permit permit, BooleanSupplier hasLeft) {
     started++;
     busyUntilNanos = Math.max(busyUntilNanos, time.nanos()) + cost.toNanos();
     var done = new CompletableFuture<Boolean>();
     time.after(
         delay.plusNanos(busyUntilNanos - time.nanos()),
         () -> {
-          permit.release(Ending.SERVED);
+          permit.release(hasLeft.getAsBoolean() ? Ending.TOO_LATE : Ending.SERVED);
           done.complete(true);
         });
     return done;
@@ -120,6 +120,21 @@ class AdmissionQueueTest {
   @Test
   void endsAnOverloadThatIsOnlyJustAboveTheCapacity() {
     assertThat(offer(CAPACITY * 11 / 10, 40, 400)).isGreaterThan(CAPACITY * 85 / 100);
+  }
+
+  /// The backlog neither grows nor loses a request that waits: each starts just before its timeout.
+  @Test
+  void endsABacklogWhoseCallersGiveUpWhileTheirRequestsRun() {
+    for (int i = 0; i < CAPACITY * 104 / 100; i++) {
+      call(BYSTANDER, 0);
+    }
+    inTime = 0;
+    for (int i = 0; i < 20 * CAPACITY; i++) {
+      call(BYSTANDER, 0);
+      time.advance(cost);
+    }
+
+    assertThat(inTime).isGreaterThan(20 * CAPACITY * 85 / 100);
   }
 
   @Test

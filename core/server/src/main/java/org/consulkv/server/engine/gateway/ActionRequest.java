@@ -89,7 +89,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
         outcome,
         (value, failure) -> {
           if (keepsPermit) {
-            envelope.ticket().endWrite(failure == null ? Ending.SERVED : Ending.UNMEASURED);
+            envelope.ticket().endWrite(failure == null ? served() : Ending.UNMEASURED);
           }
           counters().addBusySince(startNanos);
           envelope.trace().enter(Phase.EXECUTION);
@@ -100,6 +100,11 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
             failed(pass(history, context.caller().id()), AsyncErrors.cause(failure));
           }
         });
+  }
+
+  private Ending served() {
+    boolean hasGone = envelope.deadline().isOver(gateway.engine().clock().nanos());
+    return hasGone ? Ending.TOO_LATE : Ending.SERVED;
   }
 
   /// Refuses a write that was overtaken, and otherwise returns the end of those before it.
