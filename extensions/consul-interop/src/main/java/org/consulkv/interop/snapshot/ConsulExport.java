@@ -173,11 +173,6 @@ public final class ConsulExport {
   ///
   /// @param encryption decrypts the key of the certificate authority, which Consul needs in plain
   ///   text
-  public static void write(Snapshot state, KeyEncryption encryption, OutputStream target)
-      throws IOException {
-    write(state, encryption, Target.DEFAULT, target);
-  }
-
   /// @param servers must [support][Target#requireSupport] the state
   public static void write(
       Snapshot state, KeyEncryption encryption, Target servers, OutputStream target)

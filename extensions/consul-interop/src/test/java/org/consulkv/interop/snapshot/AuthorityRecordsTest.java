@@ -59,7 +59,7 @@ class AuthorityRecordsTest {
 
   private byte[] export(KeyEncryption encryption) throws IOException {
     var out = new ByteArrayOutputStream();
-    ConsulExport.write(store.snapshot(), encryption, out);
+    ConsulExport.write(store.snapshot(), encryption, ConsulExport.Target.DEFAULT, out);
     return out.toByteArray();
   }
 

@@ -133,7 +133,7 @@ class ConsulFormatTest {
 
   private byte[] export() throws IOException {
     var out = new ByteArrayOutputStream();
-    ConsulExport.write(store.snapshot(), KeyEncryption.NONE, out);
+    ConsulExport.write(store.snapshot(), KeyEncryption.NONE, ConsulExport.Target.DEFAULT, out);
     return out.toByteArray();
   }
 

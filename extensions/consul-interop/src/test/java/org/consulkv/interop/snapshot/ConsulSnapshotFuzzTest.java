@@ -54,7 +54,7 @@ public class ConsulSnapshotFuzzTest extends FuzzTarget {
 
   private static byte[] exported(Snapshot state) throws IOException {
     var out = new ByteArrayOutputStream();
-    ConsulExport.write(state, KeyEncryption.NONE, out);
+    ConsulExport.write(state, KeyEncryption.NONE, ConsulExport.Target.DEFAULT, out);
     return out.toByteArray();
   }
 

@@ -15,12 +15,10 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.function.Consumer;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.ProbeException;
-import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.network.GoErrorMessages;
 import org.consulkv.checks.probe.network.ProbeNetwork;
 import org.consulkv.checks.result.CheckResult;
@@ -30,7 +28,7 @@ import org.consulkv.checks.result.OutputBuffer;
 /// starts it, reads its output, and inspects its exit code.
 ///
 /// @see "Docker Engine API: exec"
-public final class DockerProber implements Prober {
+public final class DockerProber implements CommandProber {
   private static final JsonFactory JSON = new JsonFactory();
   private static final int RESPONSE_BYTES = 64 * 1024;
 
@@ -51,16 +49,6 @@ public final class DockerProber implements Prober {
     Exec exec = new Exec(new FirstResult(done));
     exec.create();
     return exec;
-  }
-
-  @Override
-  public Duration defaultTimeout() {
-    return Duration.ofSeconds(30);
-  }
-
-  @Override
-  public CheckResult timedOut(Duration timeout) {
-    return ScriptProber.timedOutRunning(timeout);
   }
 
   /// The three requests of one probe.

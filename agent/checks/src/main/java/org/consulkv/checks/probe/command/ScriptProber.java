@@ -1,14 +1,11 @@
 package org.consulkv.checks.probe.command;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.consulkv.base.text.GoDuration;
-import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
 
 /// Runs a command: exit code 0 is passing, 1 is a warning, anything else is critical.
-public final class ScriptProber implements Prober {
+public final class ScriptProber implements CommandProber {
   private final List<String> args;
   private final int outputLimit;
 
@@ -21,20 +18,6 @@ public final class ScriptProber implements Prober {
   public Running start(Consumer<CheckResult> done) {
     return CommandRunner.run(
         args, outputLimit, ended -> evaluate(ended.exitCode(), ended.output()), done);
-  }
-
-  @Override
-  public Duration defaultTimeout() {
-    return Duration.ofSeconds(30);
-  }
-
-  @Override
-  public CheckResult timedOut(Duration timeout) {
-    return timedOutRunning(timeout);
-  }
-
-  static CheckResult timedOutRunning(Duration timeout) {
-    return CheckResult.critical("Timed out (" + GoDuration.format(timeout) + ") running check");
   }
 
   /// The result for the exit code of a script, on this machine or in a container.

@@ -1,14 +1,12 @@
 package org.consulkv.checks.probe.command;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
 
 /// Reads the state of a systemd unit: active is passing, a transition is a warning, and anything
 /// else is critical.
-public final class SystemdProber implements Prober {
+public final class SystemdProber implements CommandProber {
   private static final int OUTPUT_BYTES = 4096;
 
   private final String systemctl;
@@ -24,16 +22,6 @@ public final class SystemdProber implements Prober {
   public Running start(Consumer<CheckResult> done) {
     List<String> args = List.of(systemctl, "show", "--property=LoadState,ActiveState", "--", unit);
     return CommandRunner.run(args, OUTPUT_BYTES, this::evaluate, done);
-  }
-
-  @Override
-  public Duration defaultTimeout() {
-    return Duration.ofSeconds(30);
-  }
-
-  @Override
-  public CheckResult timedOut(Duration timeout) {
-    return ScriptProber.timedOutRunning(timeout);
   }
 
   private CheckResult evaluate(CommandRunner.CommandResult ended) {
