@@ -98,36 +98,9 @@ public final class CheckRoutes {
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
                 .describe("deregisterCheck", "Remove a health check from the agent")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
-            routes
-                .at("/v1/agent/check/pass/{id}")
-                .on(
-                    "PUT",
-                    Guard.DECIDED_BY_ENDPOINT,
-                    request -> report(request, CheckStatus.PASSING))
-                .describe("passCheck", "Set a TTL check to passing")
-                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
-                .documentsHeader("X-Consul-Warning")
-                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
-            routes
-                .at("/v1/agent/check/warn/{id}")
-                .on(
-                    "PUT",
-                    Guard.DECIDED_BY_ENDPOINT,
-                    request -> report(request, CheckStatus.WARNING))
-                .describe("warnCheck", "Set a TTL check to warning")
-                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
-                .documentsHeader("X-Consul-Warning")
-                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
-            routes
-                .at("/v1/agent/check/fail/{id}")
-                .on(
-                    "PUT",
-                    Guard.DECIDED_BY_ENDPOINT,
-                    request -> report(request, CheckStatus.CRITICAL))
-                .describe("failCheck", "Set a TTL check to critical")
-                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
-                .documentsHeader("X-Consul-Warning")
-                .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
+            addReport(routes, "pass", CheckStatus.PASSING),
+            addReport(routes, "warn", CheckStatus.WARNING),
+            addReport(routes, "fail", CheckStatus.CRITICAL),
             routes
                 .at("/v1/agent/check/update/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
@@ -137,6 +110,16 @@ public final class CheckRoutes {
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.CHECK_UPDATE))
         .forEach(route -> RegistryChoice.declare(route.with(Route.Trait.REFUSES_NAMESPACES)));
+  }
+
+  private Route addReport(Routes routes, String verb, CheckStatus status) {
+    return routes
+        .at("/v1/agent/check/" + verb + "/{id}")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, request -> report(request, status))
+        .describe(verb + "Check", "Set a TTL check to " + status.text())
+        .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
+        .documentsHeader("X-Consul-Warning")
+        .documentsRequestHeader(RegistrantHeader.DESCRIPTION);
   }
 
   private void checks(ApiRequest request) {
