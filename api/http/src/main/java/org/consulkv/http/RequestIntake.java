@@ -15,7 +15,7 @@ import org.consulkv.server.engine.operation.Placement;
 import org.jspecify.annotations.Nullable;
 
 /// **Decides when a valid request enters the gateway**: at once, in its turn among the
-/// [StartupReads], or never, because of overload. In a storm that is most requests, so they skip
+/// [StartupReads], or never, because of overload. In a storm most requests are refused, and skip
 /// all later steps.
 ///
 /// Threading: thread-safe; a request stays on its event loop.

@@ -14,7 +14,6 @@ import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
-import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.routing.acl.RemoteTokens;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.router.Router.Leadership;
@@ -42,7 +41,7 @@ final class ForwardingCluster implements AutoCloseable {
   final AtomicInteger election = new AtomicInteger();
 
   final Server following;
-  private final Map<String, RpcMethods> methods = new HashMap<>();
+  private final Map<String, FakeAgent> started = new HashMap<>();
   private final HttpServer follower;
   private final HttpServer client;
 
@@ -85,7 +84,7 @@ final class ForwardingCluster implements AutoCloseable {
     Router router = peers.router("dc1", leadership, timers);
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
-    methods.put(name, agent.rpc());
+    started.put(name, agent);
     server.ifPresent(it -> it.tokens().connect(RemoteTokens.forDegradedServer(agent.cluster())));
     try {
       return HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of());
@@ -106,16 +105,20 @@ final class ForwardingCluster implements AutoCloseable {
     }
   }
 
+  FakeAgent agent(String name) {
+    return Objects.requireNonNull(started.get(name));
+  }
+
   /// Starts a further client agent, which knows only the follower.
   HttpServer startAgentOfFollower() {
     var peers = new TestNetwork();
-    peers.add("follower", "dc1", Objects.requireNonNull(methods.get("follower")));
+    peers.add("follower", "dc1", agent("follower").rpc());
     return start("second", Optional.empty(), Leadership.NONE, peers);
   }
 
   /// Lets other agents call the follower too.
   void announceFollower() {
-    network.add("follower", "dc1", Objects.requireNonNull(methods.get("follower")));
+    network.add("follower", "dc1", agent("follower").rpc());
   }
 
   /// A client of the follower's API.

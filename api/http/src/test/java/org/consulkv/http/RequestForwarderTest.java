@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.routing.router.Timelines;
+import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.Key;
@@ -118,6 +120,29 @@ class RequestForwarderTest {
       client.put("/v1/kv/a", "new").answer();
       assertThat(waiting.answer().text()).isEqualTo("new");
     }
+  }
+
+  @Test
+  void aReplacedHistoryEndsTheWaitAlsoIfTheNextCallFails() throws IOException {
+    try (RawClient client = agents.toClientAgent()) {
+      client.put("/v1/kv/a", "v").answer();
+      client.get("/v1/kv/a?raw&consistent&wait=600s&index=1000");
+      awaitParked(parked -> parked == 1);
+      agents.network.disconnect("leader");
+      agents.network.calls().clear();
+
+      Timelines timelines = agents.agent("client").cluster().timelines();
+      timelines.remember("", restoredAt(1));
+      var _ = timelines.answered("", timelines.known(""), restoredAt(2), false);
+      Await.until(() -> !agents.network.calls().isEmpty());
+      agents.network.reconnect("leader");
+
+      assertThat(client.answer().text()).isEqualTo("v");
+    }
+  }
+
+  private static Provenance restoredAt(long index) {
+    return new Provenance(1, index, index, 0, 0, 0, 0, Provenance.NONE.contact(), 0);
   }
 
   @Test

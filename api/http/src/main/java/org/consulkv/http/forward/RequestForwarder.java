@@ -108,7 +108,9 @@ public final class RequestForwarder implements Forwarder {
     /// Whether the response has been too long for a message.
     private boolean needsStream;
 
+    /// Whether [TimelineChanged] has made the index of a blocking query meaningless.
     private boolean isRepeatedWithoutWait;
+
     private boolean isRedirected;
 
     Relay(ApiRequest request, @Nullable WriteAttempt attempt) {
@@ -205,7 +207,7 @@ public final class RequestForwarder implements Forwarder {
         requestedWait().ifPresent(this::applyOwnWait);
       }
       ForwardedRequest forwarded = forwarded(target(), body, length);
-      Duration wait = blocks() ? longestWait() : Duration.ZERO;
+      Duration wait = blocks() && !isRepeatedWithoutWait ? longestWait() : Duration.ZERO;
       if (isRead()) {
         request.exchange().setPending(this);
       } else {
@@ -350,6 +352,9 @@ public final class RequestForwarder implements Forwarder {
     }
 
     /// Sends another form of the request, which has had no effect, to the same destination.
+    ///
+    /// The new loop does not know whether the old one was stopped. Neither form waits for a change,
+    /// so it ends by itself.
     private void sendAgain(Runnable change) {
       request
           .exchange()
