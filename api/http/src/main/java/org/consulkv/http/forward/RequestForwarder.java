@@ -92,6 +92,15 @@ public final class RequestForwarder implements Forwarder {
     return new Relay(request, attempt);
   }
 
+  /// The form in which a request is relayed. It only moves down this list.
+  private enum Form {
+    AS_ASKED,
+    /// [TimelineChanged] has made the index of a blocking query meaningless.
+    WITHOUT_WAIT,
+    /// The response has been too long for a message.
+    AS_STREAM
+  }
+
   /// A read is cancelled if its client disconnects. A write is not, because it may have been
   /// executed, and programs send some as they exit. It is only abandoned, so that the [Deadline] on
   /// each server of its way knows that the client has left.
@@ -105,13 +114,10 @@ public final class RequestForwarder implements Forwarder {
     /// The changed parameters, the latest first, each after an ampersand.
     private String overrides = "";
 
-    /// Whether the response has been too long for a message.
-    private boolean needsStream;
+    private Form form = Form.AS_ASKED;
 
-    /// Whether [TimelineChanged] has made the index of a blocking query meaningless.
-    private boolean isRepeatedWithoutWait;
-
-    private boolean isRedirected;
+    /// Whether a call was made. Until then, the gateway counts a refusal.
+    private boolean hasCalled;
 
     Relay(ApiRequest request, @Nullable WriteAttempt attempt) {
       this.request = request;
@@ -162,7 +168,7 @@ public final class RequestForwarder implements Forwarder {
     public boolean isOrdinary() {
       // Other writes may wait for something else than the servers, such as an identity provider.
       return request.passes().priority() == Priority.ORDINARY
-          && !needsStream
+          && form != Form.AS_STREAM
           && (isRead() || request.route().has(Route.Trait.RETRYABLE));
     }
 
@@ -189,7 +195,7 @@ public final class RequestForwarder implements Forwarder {
         throw new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often");
       }
       destination = to;
-      isRedirected = true;
+      hasCalled = true;
       if (to instanceof Destination.Datacenter(String name)
           && !name.equals(request.head().datacenter())) {
         overrideParameter("dc", name); // the primary one, or the one that the body names
@@ -199,7 +205,7 @@ public final class RequestForwarder implements Forwarder {
       }
       Bytes body = Bytes.owning(request.exchange().body());
       long length = request.exchange().bodyLength();
-      if (needsStream) { // a blocking query has already ended
+      if (form == Form.AS_STREAM) { // a blocking query has already ended
         String target = ForwardedRequest.withoutWaiting(target());
         return streams.callFor(request, to, forwarded(target, body, length));
       }
@@ -207,7 +213,7 @@ public final class RequestForwarder implements Forwarder {
         requestedWait().ifPresent(this::applyOwnWait);
       }
       ForwardedRequest forwarded = forwarded(target(), body, length);
-      Duration wait = blocks() && !isRepeatedWithoutWait ? longestWait() : Duration.ZERO;
+      Duration wait = blocks() && form == Form.AS_ASKED ? longestWait() : Duration.ZERO;
       if (isRead()) {
         request.exchange().setPending(this);
       } else {
@@ -283,7 +289,7 @@ public final class RequestForwarder implements Forwarder {
                 ? other
                 : router.datacenter();
         waiting.add(answer, name);
-        if (!isRepeatedWithoutWait && waiting.isReplacedSince(name, request.startNanos())) {
+        if (form == Form.AS_ASKED && waiting.isReplacedSince(name, request.startNanos())) {
           answer.completeExceptionally(new TimelineChanged());
         }
       }
@@ -342,7 +348,7 @@ public final class RequestForwarder implements Forwarder {
       if (response.isLong() && request.exchange().needsShortResponse()) {
         request.exchange().returnForStreaming();
       } else if (response.isLong()) {
-        sendAgain(() -> needsStream = true);
+        sendAgain(Form.AS_STREAM);
       } else if (destination instanceof Destination.Leader && !isRead()) {
         AsyncErrors.whenDone(
             positions.reached(header.applied()), (_, _) -> request.send(response.reply()));
@@ -355,12 +361,15 @@ public final class RequestForwarder implements Forwarder {
     ///
     /// The new loop does not know whether the old one was stopped. Neither form waits for a change,
     /// so it ends by itself.
-    private void sendAgain(Runnable change) {
+    private void sendAgain(Form next) {
       request
           .exchange()
           .loop()
           .execute(() -> {
-            change.run();
+            form = next;
+            if (next == Form.WITHOUT_WAIT) {
+              overrideParameter("wait", "1ms");
+            }
             loop = new RetryLoop(router, this, null);
             loop.redirected(Redirect.to(destination));
           });
@@ -369,12 +378,9 @@ public final class RequestForwarder implements Forwarder {
     @Override
     public void fail(Throwable failure) {
       if (failure instanceof TimelineChanged) {
-        sendAgain(() -> {
-          isRepeatedWithoutWait = true;
-          overrideParameter("wait", "1ms");
-        });
+        sendAgain(Form.WITHOUT_WAIT);
       } else {
-        if (failure instanceof OverloadException && isRedirected) { // else the gateway counts it
+        if (failure instanceof OverloadException && hasCalled) {
           request.api().gateway().countRefusal(caller(), request.isWrite());
         }
         request.sendError(failure);
@@ -413,7 +419,7 @@ public final class RequestForwarder implements Forwarder {
     /// A stream follows by itself.
     @Override
     public void answerNow() {
-      if (!needsStream) {
+      if (form != Form.AS_STREAM) {
         loop.interrupt(new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
       }
     }
