@@ -92,6 +92,7 @@ public final class SimulatedRpcClient implements RpcClient {
     private @Nullable Established established;
     private Timers.Scheduled heartbeat = () -> {};
     private int silentIntervals;
+    private int idleIntervals;
     private boolean hasEnded;
 
     private record Established(Socket socket, CallHandler handler) {}
@@ -143,7 +144,7 @@ public final class SimulatedRpcClient implements RpcClient {
     }
 
     private void replied(Call call, @Nullable Bytes answer, @Nullable RpcException failure) {
-      silentIntervals = 0;
+      heard();
       open.remove(call);
       if (answer != null) {
         call.result().complete(answer);
@@ -152,16 +153,20 @@ public final class SimulatedRpcClient implements RpcClient {
       }
     }
 
+    private void heard() {
+      silentIntervals = 0;
+      idleIntervals = 0;
+    }
+
     private void heartbeatDue(Socket socket) {
-      int unanswered =
-          ++silentIntervals
-              - (open.values().stream().allMatch(HELD::equals) ? IDLE_INTERVALS - 1 : 0);
-      if (unanswered >= MAX_SILENT_INTERVALS) {
+      boolean isIdle = open.values().stream().allMatch(HELD::equals);
+      if (silentIntervals == 0 && isIdle && idleIntervals < IDLE_INTERVALS - 1) {
+        idleIntervals++;
+      } else if (++silentIntervals >= MAX_SILENT_INTERVALS) {
         end("no heartbeat received", null);
         return;
-      }
-      if (unanswered > 0) {
-        socket.send(() -> socket.peer().send(() -> silentIntervals = 0));
+      } else {
+        socket.send(() -> socket.peer().send(this::heard));
       }
       heartbeat = process.after(LIMITS.heartbeatInterval(), () -> heartbeatDue(socket));
     }
