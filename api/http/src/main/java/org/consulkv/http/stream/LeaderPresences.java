@@ -61,9 +61,8 @@ public final class LeaderPresences {
   private static final Duration REPEAT_PAUSE = Duration.ofSeconds(2);
   private static final Duration MAX_LOSS_AGE = Duration.ofHours(1);
 
-  /// The last attempt has no condition: a read misses an opening that the leader has accepted but
-  /// not applied, and a client gives up after a conflict.
-  private static final int OPENING_ATTEMPTS = 4;
+  /// Each conflict means that another request for the same check was opened.
+  private static final int OPENING_ATTEMPTS = 8;
 
   private static final Set<ErrorKind> TEMPORARY =
       Set.of(ErrorKind.NO_LEADER, ErrorKind.UNKNOWN_OUTCOME, ErrorKind.OVERLOADED);
@@ -138,7 +137,7 @@ public final class LeaderPresences {
         .read(target.id(), options)
         .thenCompose(read -> {
           String id = read.value();
-          Beat conditional = attempts > 1 ? beat.unlessOpenedAfter(read.index()) : beat;
+          Beat conditional = beat.unlessOpenedAfter(read.index());
           return Presences.requireClient(request)
               .thenCompose(_ ->
                   cluster.execute(target.heartbeat(id, asReceived(request, conditional)), options))

@@ -34,6 +34,7 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   private volatile boolean behind;
   private Supplier<CompletableFuture<Void>> catchUp = () -> CompletableFuture.completedFuture(null);
   private @Nullable Bytes overtaking;
+  private @Nullable CompletableFuture<?> held;
 
   public DirectLog(StateMachine<R> machine) {
     this.machine = machine;
@@ -112,8 +113,18 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
     overtaking = command;
   }
 
+  /// Holds the next command until the future completes, and loses it if that fails.
+  public synchronized void holdNext(CompletableFuture<?> until) {
+    held = until;
+  }
+
   @Override
   public synchronized CompletableFuture<R> propose(Bytes command) {
+    CompletableFuture<?> until = held;
+    if (until != null) {
+      held = null;
+      return until.thenCompose(_ -> propose(command));
+    }
     LogException refused = refusal();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused);

@@ -192,8 +192,11 @@ final class HeartbeatTimers {
       throw ApiException.refused(
           "a newer presence request was opened while this one waited; open another if you need it");
     }
-    if (beat.readIndex() != 0 && beat.readIndex() < deadline.openedIndex) {
-      throw new ApiException(ErrorKind.CONFLICT, "another presence request was opened meanwhile");
+    if (beat.readIndex() != 0 && beat.readIndex() < openedIndex(deadline)) {
+      // The refusal waits for that opening, so that the agent's next read can see it.
+      return deadline.lastReport.handle((_, _) -> {
+        throw new ApiException(ErrorKind.CONFLICT, "another presence request was opened meanwhile");
+      });
     }
     if (beat.abandoned()) {
       outputIfStatusIs(Check.CRITICAL, deadline)
@@ -237,6 +240,13 @@ final class HeartbeatTimers {
       }
     }
     return deadline.lastReport;
+  }
+
+  /// An opening whose command has failed does not count, because no read would ever see it.
+  private long openedIndex(Deadline deadline) {
+    return deadline.lastReport.isDone()
+        ? Math.min(deadline.openedIndex, deadline.check.presenceIndex(state.get()))
+        : deadline.openedIndex;
   }
 
   private void restart(Deadline deadline, Beat beat) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.AssignmentPage;
@@ -170,6 +171,29 @@ class AgentlessChecksTest {
     web.send("a", Beat.of(PASSING, "").asAbandoned().withAge(TTL));
 
     assertThat(web.status("a")).contains(CRITICAL);
+  }
+
+  /// So its agent needs no attempt without a condition, which could arrive after newer openings.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOpeningSucceedsAfterItsConflictWithOneThatWasNotYetApplied(boolean isApplied) {
+    web.start("a", ZERO);
+    var commit = new CompletableFuture<Void>();
+    node.log.holdNext(commit);
+    var _ = node.run(new AgentlessOperations.Heartbeat("a", "", opening("first"), 0, ""));
+    var conflict = node.run(new AgentlessOperations.Heartbeat("a", "", opening("second"), 0, ""));
+    assertThat(conflict).isNotDone();
+
+    if (isApplied) {
+      commit.complete(null);
+    } else {
+      commit.completeExceptionally(new IllegalStateException("lost"));
+    }
+
+    assertThatThrownBy(conflict::join).hasMessageContaining("opened meanwhile");
+    web.send("a", opening("second"));
+    web.send("a", Beat.loss("first", ZERO));
+    assertThat(web.status("a")).contains(PASSING);
   }
 
   private Beat opening(String request) {
