@@ -51,6 +51,11 @@
     <module>api/ui</module>
     <module>api/http</module>
     <module>api/dns</module>
+    <module>sdk/protocol</module>
+    <module>tools/process</module>
+    <module>tools/watch</module>
+    <module>tools/supervisor</module>
+    <module>tools/demo</module>
     <module>api/cli</module>
     <module>extensions/auto-join</module>
     <module>extensions/login</module>

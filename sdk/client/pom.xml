@@ -22,6 +22,11 @@
   <!-- The tests that need an agent are in the module junit. -->
   <dependencies>
     <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-protocol</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

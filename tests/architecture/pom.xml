@@ -374,6 +374,7 @@
                     <include>core/server/target/classes/**/*.class</include>
                     <include>agent/*/target/classes/**/*.class</include>
                     <include>api/cli/target/classes/**/*.class</include>
+                    <include>tools/*/target/classes/**/*.class</include>
                     <include>api/http/target/classes/**/*.class</include>
                     <include>extensions/*/target/classes/**/*.class</include>
                   </includes>
@@ -413,6 +414,7 @@
                     <include>core/server/target/classes/**/*.class</include>
                     <include>agent/*/target/classes/**/*.class</include>
                     <include>api/cli/target/classes/**/*.class</include>
+                    <include>tools/*/target/classes/**/*.class</include>
                     <include>api/http/target/classes/**/*.class</include>
                     <include>extensions/*/target/classes/**/*.class</include>
                     <include>app/target/classes/**/*.class</include>

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.consulkv.cli.json.JsonNumber;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.services.HclReader;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.protocol.json.JsonNumber;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Reads HCL for commands, with the parser of the agent's configuration.

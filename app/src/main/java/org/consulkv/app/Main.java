@@ -15,11 +15,11 @@ import org.consulkv.base.process.OrphanReaper;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.RawText;
 import org.consulkv.cli.Cli;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.environment.Version;
 import org.consulkv.environment.process.Signals;
+import org.consulkv.process.ExitCode;
 
 /// Entry point of the `consul` program. Classes of the agent are loaded only for commands that need
 /// them.

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.tar.Tar;
-import org.consulkv.cli.client.Response;
+import org.consulkv.protocol.http.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.jspecify.annotations.Nullable;

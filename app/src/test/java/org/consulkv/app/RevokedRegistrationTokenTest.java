@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.cli.client.Response;
+import org.consulkv.protocol.http.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;

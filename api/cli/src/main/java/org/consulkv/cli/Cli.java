@@ -6,11 +6,11 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.excluded.ExcludedCommands;
+import org.consulkv.process.ExitCode;
 
 /// The `consul` program: finds the command that the arguments name, and runs it.
 ///

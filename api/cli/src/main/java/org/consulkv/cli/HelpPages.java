@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.HelpText;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.ExitCode;
 
 /// The help of the program, of each group of commands, and of each command. A page is selected by
 /// the words after `consul`; the empty name is the program.

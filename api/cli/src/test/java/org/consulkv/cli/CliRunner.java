@@ -20,11 +20,11 @@ import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.operator.StoppedServer;
 import org.consulkv.cli.services.HclReader;
 import org.consulkv.cli.snapshot.ImportReport;
 import org.consulkv.cli.snapshot.StateReader;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Runs commands within the test and captures their output.

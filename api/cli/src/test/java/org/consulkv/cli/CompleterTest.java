@@ -3,7 +3,7 @@ package org.consulkv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -122,7 +122,7 @@ final class Background {
 
   /// Notifies the error handler, except of a request that closing the client has cancelled.
   void report(Throwable failure) {
-    if (failure instanceof Transport.ClosedException && closer.get() != null) {
+    if (failure instanceof Agents.ClosedException && closer.get() != null) {
       return;
     }
     RuntimeException error = unchecked(failure);
@@ -201,7 +201,7 @@ final class Background {
     await(jobs::isEmpty, startNanos, drain.plus(timeout));
     List<String> left = jobNames();
     if (!left.isEmpty()) {
-      String limit = Transport.format(drain.plus(timeout));
+      String limit = Agents.format(drain.plus(timeout));
       report(
           new ConsulException(
               Kind.TIMEOUT,
@@ -272,7 +272,7 @@ final class Background {
         }
       }
       cleanUp(cleanup);
-      throw new Transport.ClosedException();
+      throw new Agents.ClosedException();
     }
 
     /// A failure is not reported again while it repeats.

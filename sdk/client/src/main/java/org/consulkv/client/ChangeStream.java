@@ -41,7 +41,7 @@ final class ChangeStream<K, C> implements Watch {
   private static final Duration CATCH_UP = Duration.ofMillis(20);
 
   private final Reads reads;
-  private final Transport transport;
+  private final Agents transport;
 
   /// The read of the whole state.
   private final String target;
@@ -159,7 +159,7 @@ final class ChangeStream<K, C> implements Watch {
     Optional.ofNullable(task).ifPresent(Subscription::close);
   }
 
-  private C staleState(Transport.Response response) {
+  private C staleState(Agents.Response response) {
     Map<K, Json> written = new LinkedHashMap<>();
     response.list(asEvent).forEach(event -> written.put(keyOf.apply(event), event));
     stale = true;
@@ -217,7 +217,7 @@ final class ChangeStream<K, C> implements Watch {
     Duration rest = CATCH_UP;
     while (!received.isEmpty() && !rest.isNegative() && lines.awaitData(rest)) {
       read(lines).ifPresent(received::add);
-      rest = Transport.rest(CATCH_UP, startNanos);
+      rest = Agents.rest(CATCH_UP, startNanos);
     }
   }
 
@@ -234,7 +234,7 @@ final class ChangeStream<K, C> implements Watch {
     disconnect();
     token = transport.credentials().token();
     Optional<Connections.Lease> held = transport.holdForStream(attempt);
-    Transport lane = task == null ? transport : transport.watching();
+    Agents lane = task == null ? transport : transport.watching();
     Connections.Lease lease = held.orElseGet(() -> lane.borrow(attempt.address(), attempt.share()));
     Connection open = new Connection(new ResponseLines(), lease, held.isEmpty());
     connection = open;
@@ -253,8 +253,8 @@ final class ChangeStream<K, C> implements Watch {
   private void request(Failover.Attempt attempt, Connection open) {
     HttpRequest.Builder request =
         transport
-            .request(attempt.address(), streamTarget + "&wait=" + Transport.format(heartbeat))
-            .header("Accept", Transport.NDJSON);
+            .request(attempt.address(), streamTarget + "&wait=" + Agents.format(heartbeat))
+            .header("Accept", Agents.NDJSON);
     if (!lastId.isEmpty()) {
       request.header("Last-Event-ID", lastId);
     }
@@ -266,11 +266,11 @@ final class ChangeStream<K, C> implements Watch {
     if (response.statusCode() != 200 && response.statusCode() != 404) {
       throw new ConsulException(
           response.statusCode(),
-          Transport.describe(response.request()),
+          Agents.describe(response.request()),
           new String(lines.next(attempt.share()), UTF_8),
           response.headers());
     }
-    if (!Transport.isStream(response.headers())) {
+    if (!Agents.isStream(response.headers())) {
       throw ConsulException.unsupported("streams");
     }
   }

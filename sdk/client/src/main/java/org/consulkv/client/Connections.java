@@ -111,7 +111,7 @@ final class Connections implements AutoCloseable {
       return stream;
     }
     Optional<Lease> lease =
-        acquire(common, queues ? Transport.rest(limit, startNanos) : Duration.ZERO);
+        acquire(common, queues ? Agents.rest(limit, startNanos) : Duration.ZERO);
     if (lease.isEmpty()) {
       warn("further watches of this client share connections in rotation, and read once a second");
     }

@@ -13,8 +13,8 @@ public enum Consistency {
   String apply(String target) {
     return switch (this) {
       case DEFAULT -> target;
-      case CONSISTENT -> Transport.withQuery(target, "consistent");
-      case STALE -> Transport.withQuery(target, "stale");
+      case CONSISTENT -> Agents.withQuery(target, "consistent");
+      case STALE -> Agents.withQuery(target, "stale");
     };
   }
 }

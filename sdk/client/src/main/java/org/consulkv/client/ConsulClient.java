@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
-  private final Transport transport;
+  private final Agents transport;
   private final Background background;
   private final Reads reads;
 
-  private ConsulClient(Transport transport, Background background, @Nullable StateDirectory state) {
+  private ConsulClient(Agents transport, Background background, @Nullable StateDirectory state) {
     this.transport = transport;
     this.background = background;
     this.reads =
@@ -141,7 +141,7 @@ public final class ConsulClient implements AutoCloseable {
     if (!pathAndQuery.startsWith("/")) {
       throw new IllegalArgumentException("the path must start with a slash");
     }
-    Transport agents = pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
+    Agents agents = pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
     return agents.send(method, pathAndQuery, body.getBytes(UTF_8)).text();
   }
 
@@ -280,7 +280,7 @@ public final class ConsulClient implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException unless it is positive
     public Builder timeout(Duration timeout) {
-      this.timeout = Transport.requirePositive("timeout", timeout);
+      this.timeout = Agents.requirePositive("timeout", timeout);
       return this;
     }
 
@@ -328,7 +328,7 @@ public final class ConsulClient implements AutoCloseable {
       HttpClients clients =
           http == null ? newHttpClients(agents, hosts, background) : new HttpClients(http);
       return new ConsulClient(
-          new Transport(
+          new Agents(
               agents,
               credentials,
               new TreeMap<>(scope),

@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.NetworkFault;
 import org.jspecify.annotations.Nullable;
 
 /// A call failed. Expected outcomes, such as a missing key or a refused compare-and-set, are return
@@ -159,6 +162,30 @@ public final class ConsulException extends RuntimeException {
     } catch (DateTimeParseException e) {
       return Duration.ofSeconds(1);
     }
+  }
+
+  /// Returns the error that a protocol has thrown, as one of the public API.
+  static ConsulException of(ClientError error) {
+    return error.getCause() instanceof ConsulException cause
+        ? cause
+        : malformed(error.text(), error);
+  }
+
+  /// Returns this error as the protocols know it.
+  ClientError toClientError() {
+    String message = String.valueOf(getMessage());
+    FailureKind named =
+        status > 0
+            ? FailureKind.of(status, likelyKind)
+            : isTransient() ? FailureKind.NO_RESPONSE : FailureKind.OTHER;
+    return new ClientError(
+            message,
+            status > 0 || isTransient() ? status : -1,
+            named,
+            NetworkFault.OTHER,
+            message,
+            retryAfter)
+        .causedBy(this);
   }
 
   /// An error and its causes, which may form a cycle.

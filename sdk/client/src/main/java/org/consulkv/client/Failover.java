@@ -123,7 +123,7 @@ final class Failover {
           }
           Duration end = Collections.min(List.of(limit, refusalEnd));
           Duration pause = Backoff.jittered(MIN_PAUSE, e);
-          permit = awaitPermit(() -> false, pause, e, Transport.rest(end, startNanos));
+          permit = awaitPermit(() -> false, pause, e, Agents.rest(end, startNanos));
           if (permit != Permit.NONE) {
             continue;
           }
@@ -168,7 +168,7 @@ final class Failover {
       BooleanSupplier isFree, Duration firstPause, ConsulException error, Duration limit) {
     long startNanos = System.nanoTime();
     for (Duration pause = firstPause; ; pause = Backoff.jittered(MIN_PAUSE, error)) {
-      if (!pause.isZero() && !paused(pause, Transport.rest(limit, startNanos))) {
+      if (!pause.isZero() && !paused(pause, Agents.rest(limit, startNanos))) {
         return Permit.NONE;
       } else if (isFree.getAsBoolean()) {
         return Permit.FREE;

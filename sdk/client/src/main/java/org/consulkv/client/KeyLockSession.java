@@ -11,7 +11,7 @@ final class KeyLockSession extends LockSession {
 
   private final String key;
 
-  KeyLockSession(Transport transport, String key, Locks.Settings settings) {
+  KeyLockSession(Agents transport, String key, Locks.Settings settings) {
     super(transport, Kv.path(key), "release", settings);
     this.key = key;
   }
@@ -24,13 +24,13 @@ final class KeyLockSession extends LockSession {
   @Override
   Attempt attempt() {
     put(transport, "&details&acquire=");
-    Transport.Response response = transport.get(target + "?consistent&details");
+    Agents.Response response = transport.get(target + "?consistent&details");
     long fence = holds(response) ? response.list(KeyLockSession::fence).get(0) : 0;
     return new Attempt(fence, response.index(), holder(response).isEmpty());
   }
 
   @Override
-  boolean holds(Transport.Response response) {
+  boolean holds(Agents.Response response) {
     return holder(response).equals(Optional.of(id()));
   }
 
@@ -39,11 +39,11 @@ final class KeyLockSession extends LockSession {
     put(transport.vital(), "&release=");
   }
 
-  private void put(Transport agents, String action) {
+  private void put(Agents agents, String action) {
     agents.put(target + FLAGS + action + id(), settings.value().getBytes(UTF_8)).requireOk();
   }
 
-  private static Optional<String> holder(Transport.Response response) {
+  private static Optional<String> holder(Agents.Response response) {
     return Kv.entry(response).flatMap(KvEntry::session);
   }
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 ///
 /// Threading: thread-safe.
 public final class Kv {
-  private final Transport transport;
+  private final Agents transport;
   private final Reads reads;
 
   /// The reason for the writes; empty for none.
@@ -62,7 +62,7 @@ public final class Kv {
   private String noted(String target) {
     return message.isEmpty()
         ? target
-        : target + (target.contains("?") ? "&" : "?") + "message=" + Transport.encode(message);
+        : target + (target.contains("?") ? "&" : "?") + "message=" + Agents.encode(message);
   }
 
   /// Returns the entry of a key, if it exists.
@@ -146,7 +146,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid, or the TTL is not positive
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, Duration ttl) {
-    String target = path(key) + "?ttl=" + Transport.format(Transport.requirePositive("ttl", ttl));
+    String target = path(key) + "?ttl=" + Agents.format(Agents.requirePositive("ttl", ttl));
     transport.requiring("expiring keys").put(noted(target), value.getBytes(UTF_8)).requireOk();
   }
 
@@ -161,12 +161,7 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public boolean renew(String key) {
     String target = path(key).replaceFirst("/kv/", "/kv-renew/");
-    return transport
-        .requiring("expiring keys")
-        .vital()
-        .put(target, Transport.NO_BODY)
-        .json()
-        .isTrue();
+    return transport.requiring("expiring keys").vital().put(target, Agents.NO_BODY).json().isTrue();
   }
 
   /// Writes a key unless it has changed.
@@ -200,7 +195,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void delete(String key) {
-    transport.send("DELETE", noted(path(key)), Transport.NO_BODY).requireOk();
+    transport.send("DELETE", noted(path(key)), Agents.NO_BODY).requireOk();
   }
 
   /// Deletes all keys that start with the prefix.
@@ -212,7 +207,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public void deletePrefix(String prefix) {
-    transport.send("DELETE", noted(prefixPath(prefix) + "?recurse"), Transport.NO_BODY).requireOk();
+    transport.send("DELETE", noted(prefixPath(prefix) + "?recurse"), Agents.NO_BODY).requireOk();
   }
 
   /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
@@ -224,7 +219,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, KvBinding binding) {
-    requireValid(Transport.requireText("the key", key));
+    requireValid(Agents.requireText("the key", key));
     List<KvOperation> operations = List.of(KvOperation.put(key, value).withBinding(binding));
     agentsFor(operations).put(noted("/v1/txn"), Json.write(encode(operations))).requireOk();
   }
@@ -240,7 +235,7 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public boolean bind(String key, KvBinding binding) {
     String target = healthTarget("kv-health", path(key));
-    Transport agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
+    Agents agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
     return agents.put(target, Json.write(binding.json())).json().isTrue();
   }
 
@@ -266,11 +261,9 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean heartbeat(String key, KvHealth.Status status, String output) {
-    String query = "?status=" + status.text() + "&note=" + Transport.encode(output);
-    Transport.Response response =
-        withHealth()
-            .vital()
-            .put(healthTarget("kv-heartbeat", path(key)) + query, Transport.NO_BODY);
+    String query = "?status=" + status.text() + "&note=" + Agents.encode(output);
+    Agents.Response response =
+        withHealth().vital().put(healthTarget("kv-heartbeat", path(key)) + query, Agents.NO_BODY);
     if (response.status() == 404) {
       return false;
     }
@@ -318,7 +311,7 @@ public final class Kv {
     return new PassingKeys(reads.requiring(KvBinding.FEATURE));
   }
 
-  private Transport withHealth() {
+  private Agents withHealth() {
     return transport.requiring(KvBinding.FEATURE);
   }
 
@@ -490,8 +483,8 @@ public final class Kv {
     return new KvPrefixes(reads, prefixes);
   }
 
-  private Transport agentsFor(List<KvOperation> operations) {
-    Transport agents =
+  private Agents agentsFor(List<KvOperation> operations) {
+    Agents agents =
         operations.stream().anyMatch(KvOperation::dependsOnAgent)
             ? transport.firstAgent()
             : transport;
@@ -506,8 +499,8 @@ public final class Kv {
     return operations.stream().map(KvOperation::json).toList();
   }
 
-  private TxnResult execute(Transport agents, Object request, boolean conditional) {
-    Transport.Response response = agents.put(noted("/v1/txn"), Json.write(request));
+  private TxnResult execute(Agents agents, Object request, boolean conditional) {
+    Agents.Response response = agents.put(noted("/v1/txn"), Json.write(request));
     boolean rolledBack = response.status() == 409;
     Json json = rolledBack ? Json.parse(response.raw().body()) : response.json();
     return new TxnResult(
@@ -519,7 +512,7 @@ public final class Kv {
                     (int) error.get("OpIndex").number(), error.get("What").text())));
   }
 
-  static Optional<KvEntry> entry(Transport.Response response) {
+  static Optional<KvEntry> entry(Agents.Response response) {
     return response.list(KvEntry::new).stream().findFirst();
   }
 
@@ -532,12 +525,12 @@ public final class Kv {
   }
 
   static String path(String key) {
-    return prefixPath(Transport.requireText("the key", key));
+    return prefixPath(Agents.requireText("the key", key));
   }
 
   static String prefixPath(String prefix) {
     requireValid(prefix);
-    return "/v1/kv/" + Transport.encode(prefix);
+    return "/v1/kv/" + Agents.encode(prefix);
   }
 
   /// Agents and proxies normalize other paths, which would select other keys.

@@ -106,7 +106,7 @@ public final class KvBinding {
   /// @throws IllegalArgumentException if the id is empty
   public KvBinding andCheck(String node, String id) {
     List<Map<String, String>> more = new ArrayList<>(named);
-    more.add(Map.of("Node", node, "CheckID", Transport.requireText("the id", id)));
+    more.add(Map.of("Node", node, "CheckID", Agents.requireText("the id", id)));
     return new KvBinding(more, own, deleteAfter, fromServers);
   }
 
@@ -166,6 +166,6 @@ public final class KvBinding {
   }
 
   private static String format(String name, Duration duration) {
-    return Transport.format(Transport.requirePositive(name, duration));
+    return Agents.format(Agents.requirePositive(name, duration));
   }
 }

@@ -77,7 +77,7 @@ public final class KvHistory {
                 Map.Entry::getKey, Map.Entry::getValue, (first, same) -> first));
   }
 
-  private Transport.Response readChanges(String prefix, int limit) {
+  private Agents.Response readChanges(String prefix, int limit) {
     String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
     return read(path + "?recurse&limit=" + limit);
   }
@@ -93,7 +93,7 @@ public final class KvHistory {
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, Duration age) {
     return Kv.entry(
-        read(Kv.path(key) + "?at=" + Transport.format(Transport.requirePositive("age", age))));
+        read(Kv.path(key) + "?at=" + Agents.format(Agents.requirePositive("age", age))));
   }
 
   /// Returns the entry of a key as it was at an index, if it existed.
@@ -109,7 +109,7 @@ public final class KvHistory {
     return Kv.entry(read(Kv.path(key) + "?at=" + index));
   }
 
-  private Transport.Response read(String target) {
+  private Agents.Response read(String target) {
     return reads.requiring("the history of keys").get(target);
   }
 

@@ -159,7 +159,7 @@ public final class KvPrefixes {
   /// @param index that of a change that the result includes
   private KvSnapshot current(Duration limit, long index) {
     String target = reads.consistency() == Consistency.CONSISTENT ? "?consistent" : "";
-    Transport.Response response =
+    Agents.Response response =
         reads.transport().sendRepeatable("PUT", "/v1/txn" + target, transaction, limit);
     response.requireOk();
     return parse(response.raw().body(), index, false);
@@ -178,7 +178,7 @@ public final class KvPrefixes {
     List<KvEntry> entries = new ArrayList<>();
     long index = 0;
     for (String target : targets) {
-      Transport.Response response = reads.with(Consistency.STALE).get(target);
+      Agents.Response response = reads.with(Consistency.STALE).get(target);
       entries.addAll(response.list(KvEntry::new));
       index = Math.max(index, response.index());
     }
@@ -211,7 +211,7 @@ public final class KvPrefixes {
         .forEach(
             key -> missingByFolder.putIfAbsent(key.substring(0, key.lastIndexOf('/') + 1), key));
     for (String key : missingByFolder.values().stream().limit(MAX_PROBES).toList()) {
-      Transport.Response response = reads.transport().get(consistency.apply(Kv.path(key)));
+      Agents.Response response = reads.transport().get(consistency.apply(Kv.path(key)));
       if (response.status() == 403) {
         return Optional.of(new Doubt("the token may no longer read the key " + key, true));
       }
@@ -235,13 +235,13 @@ public final class KvPrefixes {
   ///
   /// @return true also if the agent cannot say, as without ACLs
   private boolean mayReadAny() {
-    Transport transport = reads.transport();
+    Agents transport = reads.transport();
     byte[] checks =
         Json.write(
             prefixes.stream()
                 .map(it -> Map.of("Resource", "key", "Segment", it, "Access", "read"))
                 .toList());
-    Transport.Response response =
+    Agents.Response response =
         transport.sendRepeatable("POST", "/v1/internal/acl/authorize", checks, transport.timeout());
     return response.status() != 200
         || response.list(check -> check.get("Allow").isTrue()).contains(true);

@@ -19,7 +19,7 @@ abstract class LockSession {
   /// A session outlives its TTL while there is no leader, because a new leader restarts it.
   private static final Duration RELEASE_BEYOND_TTL = Duration.ofMinutes(10);
 
-  final Transport transport;
+  final Agents transport;
 
   /// The read whose result changes with the holders.
   final String target;
@@ -37,7 +37,7 @@ abstract class LockSession {
   record Attempt(long fence, long index, boolean delayed) {}
 
   /// @param behavior what the end of the session does to its keys: `release` or `delete`
-  LockSession(Transport transport, String target, String behavior, Locks.Settings settings) {
+  LockSession(Agents transport, String target, String behavior, Locks.Settings settings) {
     this.transport = transport;
     this.target = target;
     this.behavior = behavior;
@@ -51,7 +51,7 @@ abstract class LockSession {
   abstract Attempt attempt();
 
   /// Whether this result of the target shows this session as a holder.
-  abstract boolean holds(Transport.Response response);
+  abstract boolean holds(Agents.Response response);
 
   /// It may be repeated after a lost response.
   abstract void release();
@@ -91,9 +91,9 @@ abstract class LockSession {
                   "Name",
                   "Java client lock",
                   "TTL",
-                  Transport.format(settings.ttl()),
+                  Agents.format(settings.ttl()),
                   "LockDelay",
-                  Transport.format(settings.lockDelay()),
+                  Agents.format(settings.lockDelay()),
                   "Behavior",
                   behavior,
                   "NodeChecks",
@@ -120,7 +120,7 @@ abstract class LockSession {
     }
     Duration waitLimit = limit(renewalInterval().multipliedBy(2));
     try {
-      Transport.Response response =
+      Agents.Response response =
           transport.vital().await(target, index, renewalInterval(), waitLimit, Duration.ZERO);
       return holds(response) ? OptionalLong.of(response.index()) : OptionalLong.empty();
     } catch (ConsulException e) {
@@ -171,7 +171,7 @@ abstract class LockSession {
         transport.vital().retryDuring(backoff.isFailing() ? Duration.ZERO : RETRIES, this::endOnce);
         return;
       } catch (ConsulException e) {
-        if (!e.isTransient() || Transport.rest(limit, startNanos).isNegative()) {
+        if (!e.isTransient() || Agents.rest(limit, startNanos).isNegative()) {
           throw e.explained("cannot release the lock " + key());
         }
         if (backoff.record(e)) {
@@ -198,15 +198,13 @@ abstract class LockSession {
   }
 
   private void destroy() {
-    transport.vital().put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
+    transport.vital().put("/v1/session/destroy/" + id, Agents.NO_BODY).requireOk();
   }
 
   private boolean renew(Duration timeout) {
     long sent = System.nanoTime();
-    Transport.Response response =
-        transport
-            .vital()
-            .sendRepeatable("PUT", "/v1/session/renew/" + id, Transport.NO_BODY, timeout);
+    Agents.Response response =
+        transport.vital().sendRepeatable("PUT", "/v1/session/renew/" + id, Agents.NO_BODY, timeout);
     if (response.status() == 404) {
       return false;
     }

@@ -23,7 +23,7 @@ public final class Locks {
   private static final Duration LOCK_DELAY_POLL = Duration.ofMillis(500);
 
   private final Reads reads;
-  private final Transport transport;
+  private final Agents transport;
   private final Background background;
   private final Settings settings;
 
@@ -67,8 +67,7 @@ public final class Locks {
   public Locks withTtl(Duration ttl) {
     return new Locks(
         reads,
-        new Settings(
-            Transport.requirePositive("ttl", ttl), settings.lockDelay(), settings.value()));
+        new Settings(Agents.requirePositive("ttl", ttl), settings.lockDelay(), settings.value()));
   }
 
   /// Returns a copy whose locks cannot be acquired for this time after they were lost, from 0 to 60
@@ -251,20 +250,20 @@ public final class Locks {
       try {
         attempt = session.contend(backoff.isFailing() ? Duration.ZERO : LockSession.RETRIES);
       } catch (ConsulException e) {
-        if (!e.isTransient() || Transport.rest(wait, startNanos).isNegative()) {
+        if (!e.isTransient() || Agents.rest(wait, startNanos).isNegative()) {
           throw e;
         }
         if (backoff.record(e)) {
           background.report(e.explained("still waiting for the lock " + key));
         }
-        transport.pause(shorter(backoff.next(e), Transport.rest(wait, startNanos)));
+        transport.pause(shorter(backoff.next(e), Agents.rest(wait, startNanos)));
         continue;
       }
       backoff.reset();
       if (attempt.fence() > 0) {
         return Optional.of(attempt.fence());
       }
-      Duration rest = Transport.rest(wait, startNanos);
+      Duration rest = Agents.rest(wait, startNanos);
       if (rest.isNegative() || rest.isZero()) {
         return Optional.empty();
       }
@@ -273,7 +272,7 @@ public final class Locks {
         transport.await(session.target, attempt.index(), shorter(interval, rest)).listBody();
       } catch (ConsulException e) {
         e.requireTransient(); // the next attempt reports an outage
-        transport.pause(shorter(backoff.next(e), Transport.rest(wait, startNanos)));
+        transport.pause(shorter(backoff.next(e), Agents.rest(wait, startNanos)));
       }
     }
   }

@@ -56,14 +56,14 @@ final class Presence {
   /// Opens a request if necessary. Call it after a successful heartbeat with this target and body.
   ///
   /// @param agentless whether the requests to all agents count together
-  synchronized void maintain(Transport agent, String target, byte[] body, boolean agentless) {
+  synchronized void maintain(Agents agent, String target, byte[] body, boolean agentless) {
     requests.removeIf(request -> request.response.isDone());
     List<Request> open = at(agent.address());
     boolean needed = open.stream().allMatch(Request::isSilent) || (agentless && isOvertaken());
     if (!unsupported && open.size() < MAX_REQUESTS && needed) {
       HttpRequest put =
           agent
-              .request(agent.address(), Transport.withQuery(target, "presence"))
+              .request(agent.address(), Agents.withQuery(target, "presence"))
               .PUT(BodyPublishers.ofByteArray(body))
               .build();
       agent.holdForPresence().ifPresent(lease -> open(agent.address(), lease, put));
@@ -165,7 +165,7 @@ final class Presence {
 
     private HttpResponse.BodySubscriber<Void> receive(HttpResponse.ResponseInfo head) {
       answeredNanos = System.nanoTime();
-      accepted = head.statusCode() == 200 && Transport.isStream(head.headers());
+      accepted = head.statusCode() == 200 && Agents.isStream(head.headers());
       unsupported = head.statusCode() == 200 && !accepted;
       answered.countDown();
       if (late) {

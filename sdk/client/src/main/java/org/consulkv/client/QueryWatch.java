@@ -39,7 +39,7 @@ final class QueryWatch<T> implements Watch {
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
   private final Reads reads;
-  private final Transport transport;
+  private final Agents transport;
   private final String target;
   private final Function<Json, T> parse;
 
@@ -57,7 +57,7 @@ final class QueryWatch<T> implements Watch {
 
   private String token;
 
-  /// @param hiddenNote the end of a message about missing data; see [Transport.Response#hiddenNote]
+  /// @param hiddenNote the end of a message about missing data; see [Agents.Response#hiddenNote]
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
   record Result(long index, byte[] body, String hiddenNote) {}
 
@@ -168,8 +168,7 @@ final class QueryWatch<T> implements Watch {
     return reads.first(
         target,
         limit ->
-            acceptCurrent(
-                reads.transport().sendRepeatable("GET", ordinary, Transport.NO_BODY, limit)),
+            acceptCurrent(reads.transport().sendRepeatable("GET", ordinary, Agents.NO_BODY, limit)),
         response -> {
           acceptUnlessOlder(response);
           return false;
@@ -212,7 +211,7 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryStale() {
-    Transport.Response response = transport.get(Consistency.STALE.apply(target));
+    Agents.Response response = transport.get(Consistency.STALE.apply(target));
     acceptUnlessOlder(response);
     if (response.hasLeader()) {
       index = 0;
@@ -237,7 +236,7 @@ final class QueryWatch<T> implements Watch {
   /// or by the agent's `discovery_max_stale`.
   ///
   /// @return false if it says that there is no leader
-  private boolean acceptCurrent(Transport.Response response) {
+  private boolean acceptCurrent(Agents.Response response) {
     if (!isReplicated || !response.isFromStaleRead()) {
       accept(response);
       return true;
@@ -248,7 +247,7 @@ final class QueryWatch<T> implements Watch {
     return response.hasLeader();
   }
 
-  private boolean acceptUnlessOlder(Transport.Response response) {
+  private boolean acceptUnlessOlder(Agents.Response response) {
     response.listBody(); // throws for an error, which has no index
     Result last = state == null ? null : state().result();
     if (last != null && response.index() < last.index()) {
@@ -259,7 +258,7 @@ final class QueryWatch<T> implements Watch {
     return true;
   }
 
-  private void accept(Transport.Response response) {
+  private void accept(Agents.Response response) {
     accept(new Result(response.index(), response.listBody(), response.hiddenNote()));
     reads.warnIfHidden(response);
   }

@@ -70,7 +70,7 @@ final class ResponseLines implements Flow.Subscriber<List<ByteBuffer>> {
   private void receive(Duration timeout) {
     if (!tryReceive(timeout)) {
       throw new ConsulException(
-          Kind.TIMEOUT, "the stream had no heartbeat for " + Transport.format(timeout), null);
+          Kind.TIMEOUT, "the stream had no heartbeat for " + Agents.format(timeout), null);
     }
   }
 

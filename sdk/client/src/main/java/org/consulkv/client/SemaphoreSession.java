@@ -41,7 +41,7 @@ final class SemaphoreSession extends LockSession {
   }
 
   private static String folder(String prefix) {
-    return Transport.requireText("the prefix", prefix).endsWith("/") ? prefix : prefix + "/";
+    return Agents.requireText("the prefix", prefix).endsWith("/") ? prefix : prefix + "/";
   }
 
   @Override
@@ -53,7 +53,7 @@ final class SemaphoreSession extends LockSession {
   @Override
   Attempt attempt() {
     while (true) {
-      Transport.Response response = read();
+      Agents.Response response = read();
       State state = parse(response);
       if (state.limit() != limit && state.holders().stream().anyMatch(it -> isAlive(state, it))) {
         throw new IllegalStateException(
@@ -86,7 +86,7 @@ final class SemaphoreSession extends LockSession {
   }
 
   @Override
-  boolean holds(Transport.Response response) {
+  boolean holds(Agents.Response response) {
     State state = parse(response);
     return state.holders().contains(id()) && isAlive(state, id());
   }
@@ -121,11 +121,11 @@ final class SemaphoreSession extends LockSession {
         .equals(Optional.of(session));
   }
 
-  private Transport.Response read() {
+  private Agents.Response read() {
     return transport.get(Consistency.CONSISTENT.apply(target));
   }
 
-  private State parse(Transport.Response response) {
+  private State parse(Agents.Response response) {
     Map<String, KvEntry> entries = new HashMap<>();
     response.list(KvEntry::new).forEach(entry -> entries.put(entry.key(), entry));
     KvEntry list = entries.get(listKey);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentity implements AutoCloseable {
-  private final Transport transport;
+  private final Agents transport;
   private final String service;
   private final LeafKeyManager keys;
   private final Subscription rootsWatch;
@@ -35,8 +35,7 @@ public final class ServiceIdentity implements AutoCloseable {
 
   ServiceIdentity(Reads reads, String service) {
     String leaf =
-        "/v1/agent/connect/ca/leaf/"
-            + Transport.encode(Transport.requireText("the service", service));
+        "/v1/agent/connect/ca/leaf/" + Agents.encode(Agents.requireText("the service", service));
     this.transport = reads.transport();
     this.service = service;
     keys = new LeafKeyManager();

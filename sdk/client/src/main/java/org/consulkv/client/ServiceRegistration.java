@@ -62,7 +62,7 @@ final class ServiceRegistration implements Registration {
           ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
           (last, now) -> Math.max(last + 1, now));
 
-  private final Transport agents;
+  private final Agents agents;
   private final Background background;
   private final ServiceInstance instance;
   private final Options options;
@@ -100,7 +100,7 @@ final class ServiceRegistration implements Registration {
   private boolean stopped; // guarded by this object's lock
 
   ServiceRegistration(
-      Transport transport,
+      Agents transport,
       Background background,
       ServiceInstance instance,
       Options options,
@@ -114,7 +114,7 @@ final class ServiceRegistration implements Registration {
     this.background = background;
     this.instance = instance;
     this.options = options;
-    id = Transport.encode(Transport.requireText("the id", instance.id()));
+    id = Agents.encode(Agents.requireText("the id", instance.id()));
     task =
         background.newTask(
             "heartbeat", MAX_BACKOFF, this::step, () -> deregister(agents.timeout()));
@@ -228,7 +228,7 @@ final class ServiceRegistration implements Registration {
     failingSinceNanos = registered ? heartbeatNanos : failingSinceNanos;
     String status = healthy ? "passing" : "critical";
     byte[] body = Json.write(Map.of("Status", status));
-    Transport candidates = candidates();
+    Agents candidates = candidates();
     try {
       candidates.onOneAgent(
           agentless ? agentlessTimeout() : candidates.timeout(),
@@ -263,7 +263,7 @@ final class ServiceRegistration implements Registration {
   }
 
   /// Returns the agents that may get the next heartbeat.
-  private Transport candidates() {
+  private Agents candidates() {
     if (agentless || requiresAgentless) {
       return agents;
     } else if (instance.host().isEmpty()) {
@@ -293,7 +293,7 @@ final class ServiceRegistration implements Registration {
   /// TTL check passing only if it has had one.
   ///
   /// @return false if the agent does not know the check
-  private boolean publish(Transport agent) {
+  private boolean publish(Agents agent) {
     String notes = notes();
     if (notes.isEmpty()) {
       return true;
@@ -329,9 +329,9 @@ final class ServiceRegistration implements Registration {
   }
 
   /// Returns false if the agent does not know the check.
-  private boolean update(Transport agent, String target, byte[] body) {
+  private boolean update(Agents agent, String target, byte[] body) {
     try {
-      Transport.Response response = agent.put(target, body);
+      Agents.Response response = agent.put(target, body);
       response.requireOk();
       return !agentless || response.isAgentless(); // an older agent may have a local copy
     } catch (ConsulException e) {
@@ -351,7 +351,7 @@ final class ServiceRegistration implements Registration {
     return !agentless && !definitionToken.equals(agents.credentials().token());
   }
 
-  private void define(Transport agent, String status) {
+  private void define(Agents agent, String status) {
     String token = agents.credentials().token();
     String notes = notes();
     byte[] definition = Json.write(definition(status, notes));
@@ -360,7 +360,7 @@ final class ServiceRegistration implements Registration {
     if (instance.host().isEmpty()) {
       headers.putAll(ConnectionEnds.header(agent.address()));
     }
-    Transport named = agent.withHeaders(headers);
+    Agents named = agent.withHeaders(headers);
     if (requiresAgentless) {
       defineAgentless(named, definition);
     } else {
@@ -371,10 +371,10 @@ final class ServiceRegistration implements Registration {
     presence.forgetLackOfSupport();
   }
 
-  private void defineBySetting(Transport agent, byte[] definition) {
+  private void defineBySetting(Agents agent, byte[] definition) {
     boolean isNew = holders.add(agent.address());
     try {
-      Transport.Response response = agent.put("/v1/agent/service/register", definition);
+      Agents.Response response = agent.put("/v1/agent/service/register", definition);
       response.requireOk();
       agentless = response.isAgentless();
     } catch (ConsulException e) {
@@ -390,8 +390,8 @@ final class ServiceRegistration implements Registration {
 
   /// An agent without the feature ignores the parameter, so this first looks up an id that no
   /// instance has. It checks the response too, because a load balancer may choose another agent.
-  private void defineAgentless(Transport agent, byte[] definition) {
-    Transport.Response probe = agent.get("/v1/agent/service/_agentless?agentless");
+  private void defineAgentless(Agents agent, byte[] definition) {
+    Agents.Response probe = agent.get("/v1/agent/service/_agentless?agentless");
     if (probe.status() != 404) {
       probe.requireOk();
     }
@@ -400,7 +400,7 @@ final class ServiceRegistration implements Registration {
     }
     boolean wasAgentless = agentless;
     agentless = true;
-    Transport.Response response = agent.put("/v1/agent/service/register?agentless", definition);
+    Agents.Response response = agent.put("/v1/agent/service/register?agentless", definition);
     if (response.status() != 200 || !response.isAgentless()) {
       agentless = wasAgentless;
       response.requireOk();
@@ -455,9 +455,9 @@ final class ServiceRegistration implements Registration {
     }
   }
 
-  private Transport.Response remove(Transport agent, String query) {
-    Transport.Response response =
-        agent.put("/v1/agent/service/deregister/" + id + query, Transport.NO_BODY);
+  private Agents.Response remove(Agents agent, String query) {
+    Agents.Response response =
+        agent.put("/v1/agent/service/deregister/" + id + query, Agents.NO_BODY);
     if (response.status() != 404 && response.status() != REPLACED) {
       response.requireOk();
     }
@@ -472,7 +472,7 @@ final class ServiceRegistration implements Registration {
     service.put("Tags", instance.tags());
     service.put("Meta", instance.meta());
     service.put("Weights", Map.of("Passing", instance.weight(), "Warning", 1));
-    String ttl = Transport.format(options.ttl());
+    String ttl = Agents.format(options.ttl());
     service.put(
         "Check",
         Map.of(
@@ -512,8 +512,8 @@ final class ServiceRegistration implements Registration {
         "CheckID", "service:" + instance.id() + ":http",
         "Name", "HTTP check of " + instance.name(),
         "HTTP", check.url().toString(),
-        "Interval", Transport.format(check.interval()),
-        "Timeout", Transport.format(check.timeout()),
+        "Interval", Agents.format(check.interval()),
+        "Timeout", Agents.format(check.timeout()),
         "TLSSkipVerify", check.tlsSkipVerify());
   }
 

@@ -199,7 +199,7 @@ public final class Services {
       Duration emptyGracePeriod,
       Consumer<? super List<ServiceInstance>> listener,
       String... tags) {
-    Transport.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
+    Agents.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
     return new CandidateWatch(
         source(service).lease(List.of(tags), Duration.ZERO),
         reads.background(),
@@ -244,7 +244,7 @@ public final class Services {
     }
     Map<List<String>, Json> registered = new HashMap<>();
     reads
-        .getSoon(inDatacenter("/v1/health/service/" + Transport.encode(service)))
+        .getSoon(inDatacenter("/v1/health/service/" + Agents.encode(service)))
         .list(row -> row)
         .forEach(row -> registered.put(ListedInstance.of(row).id(), row));
     Map<String, Boolean> hasLeft = new HashMap<>();
@@ -260,23 +260,23 @@ public final class Services {
   }
 
   private boolean hasLeft(String node) {
-    return reads.getSoon(inDatacenter("/v1/health/node/" + Transport.encode(node))).isEmptyList();
+    return reads.getSoon(inDatacenter("/v1/health/node/" + Agents.encode(node))).isEmptyList();
   }
 
   private String target(String service, String... tags) {
     return inDatacenter(
         "/v1/health/service/"
-            + Transport.encode(Transport.requireText("the service", service))
+            + Agents.encode(Agents.requireText("the service", service))
             + "?passing"
             + Stream.of(tags)
-                .map(tag -> "&tag=" + Transport.encode(tag))
+                .map(tag -> "&tag=" + Agents.encode(tag))
                 .collect(Collectors.joining()));
   }
 
   private String inDatacenter(String target) {
     return datacenter.isEmpty()
         ? target
-        : Transport.withQuery(target, "dc=" + Transport.encode(datacenter));
+        : Agents.withQuery(target, "dc=" + Agents.encode(datacenter));
   }
 
   private static List<ServiceInstance> instances(Json list) {

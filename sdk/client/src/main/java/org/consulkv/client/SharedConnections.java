@@ -101,7 +101,7 @@ final class SharedConnections implements AutoCloseable {
         ready.get().streams++;
         return ready;
       }
-      Duration rest = Transport.rest(limit, startNanos);
+      Duration rest = Agents.rest(limit, startNanos);
       if (isProbing() && !rest.isNegative()) {
         TimeUnit.NANOSECONDS.timedWait(this, rest.toNanos());
       } else if (isProbing() || !startProbe(probe)) {
@@ -183,7 +183,7 @@ final class SharedConnections implements AutoCloseable {
     }
 
     private void expireIfIdle() {
-      if (state == State.OPEN && streams == 0 && Transport.rest(MAX_IDLE, usedNanos).isNegative()) {
+      if (state == State.OPEN && streams == 0 && Agents.rest(MAX_IDLE, usedNanos).isNegative()) {
         state = State.UNKNOWN;
       }
     }

@@ -19,7 +19,7 @@ class TransportTest {
   void usesHttp1WithAClientThatPrefersHttp2() {
     URI address = URI.create("https://localhost");
     try (var transport =
-        new Transport(
+        new Agents(
             List.of(address),
             new Credentials("", null, "", error -> {}),
             Map.of(),

@@ -252,7 +252,7 @@ class ArchitectureTest {
         "org\\.consulkv\\.base\\.process\\.CLibrary\\..*",
         "checks\\.probe\\.command\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.\\w+"
             + "|base\\.process\\.(CLibrary|NativeProcess|OrphanReaper)"
-            + "|cli\\.process\\.(ProcessMark|Signal|SignalCatcher)");
+            + "|process\\.(ProcessMark|Signal|SignalCatcher)");
     onlyUsedBy(
         "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
         "base\\.process\\.CLibrary");

@@ -1,13 +1,13 @@
 package org.consulkv.cli.acl;
 
-import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// A command that prints a token, policy, role, auth method or binding rule, as text or as JSON.
 public abstract class AclCommand extends ClientCommand {

@@ -3,8 +3,8 @@ package org.consulkv.cli.acl;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// Formats tokens, policies, roles, auth methods and binding rules as text.
 ///

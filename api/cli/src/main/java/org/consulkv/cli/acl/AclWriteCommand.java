@@ -3,13 +3,13 @@ package org.consulkv.cli.acl;
 import java.io.Console;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// A command that creates or updates an entry of the ACL system.
 public abstract class AclWriteCommand extends AclCommand {

@@ -8,7 +8,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul acl bootstrap`.
 public final class Bootstrap extends AclCommand {

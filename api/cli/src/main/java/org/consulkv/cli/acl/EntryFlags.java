@@ -1,9 +1,9 @@
 package org.consulkv.cli.acl;
 
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The flags that select an entry of the ACL system by its id or name.

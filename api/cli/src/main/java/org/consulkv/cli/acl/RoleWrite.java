@@ -4,8 +4,8 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.services.HclReader;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul acl role create` and `update`.

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.services.HclReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Reads templated policies from a file with blocks like `TemplatedPolicy "builtin/service" { Name

@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.SecretFile;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.command.TokenSink;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.services.HclReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul acl token create`.
 public final class TokenCreate extends AclWriteCommand {

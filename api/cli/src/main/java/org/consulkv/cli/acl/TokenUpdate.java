@@ -2,12 +2,12 @@ package org.consulkv.cli.acl;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.services.HclReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul acl token update`. As in Consul, the flags replace all policies, roles and identities of
 /// the token, even if none is given; with `-merge-…` they are added. A command with a flag that

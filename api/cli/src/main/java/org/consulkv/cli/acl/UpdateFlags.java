@@ -3,7 +3,7 @@ package org.consulkv.cli.acl;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The flags for updating an entry: its id, and whether fields that are not given keep their
 /// values.

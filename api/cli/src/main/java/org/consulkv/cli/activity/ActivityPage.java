@@ -2,10 +2,10 @@ package org.consulkv.cli.activity;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// A response of `/v1/activity` (docs/reference/activity.md).

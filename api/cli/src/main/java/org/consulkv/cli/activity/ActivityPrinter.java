@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Prints rows as lines of a local time and a sentence. Times have a date from the first one on
 /// that is not of today.

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Request;
+import org.consulkv.protocol.http.Request;
 import org.jspecify.annotations.Nullable;
 
 /// A selection of rows of the activity log. An empty string selects any.

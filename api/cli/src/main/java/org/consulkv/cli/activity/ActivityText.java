@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.command.NodeNames;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// Describes a row of the activity log in one sentence.
 public final class ActivityText {

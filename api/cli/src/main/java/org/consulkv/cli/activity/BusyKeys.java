@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Replaces the changes of a key that is written all the time, such as a counter, by one row. They
 /// would hide everything else.

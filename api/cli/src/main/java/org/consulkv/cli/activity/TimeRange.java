@@ -10,7 +10,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.command.CommandError;
+import org.consulkv.process.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The options `-since` and `-until`.

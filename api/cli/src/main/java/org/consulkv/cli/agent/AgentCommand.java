@@ -5,13 +5,13 @@ import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
 
 /// `consul agent`: parses the flags that `keys.txt` declares, and starts the agent.
 public final class AgentCommand extends Command {

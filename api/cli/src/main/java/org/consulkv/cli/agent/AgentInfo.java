@@ -3,12 +3,12 @@ package org.consulkv.cli.agent;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul info`.
 public final class AgentInfo extends OneAgentCommand {

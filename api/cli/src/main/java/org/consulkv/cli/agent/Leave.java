@@ -3,10 +3,10 @@ package org.consulkv.cli.agent;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.ExitCode;
 
 /// `consul leave`.
 public final class Leave extends OneAgentCommand {

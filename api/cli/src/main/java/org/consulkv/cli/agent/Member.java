@@ -3,7 +3,7 @@ package org.consulkv.cli.agent;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// A member of the gossip pool, from `/v1/agent/members`.
 ///

@@ -5,20 +5,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.Response;
 
 /// `consul monitor`.
 public final class Monitor extends OneAgentCommand {
@@ -57,11 +57,13 @@ public final class Monitor extends OneAgentCommand {
     Request request = client.get("/v1/agent/monitor").param("loglevel", logLevel.text());
     request.paramIf(isJson(), "logjson", "true");
     try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK)) {
+      String token;
       do { // the agent ends the stream of a token that was deleted
+        token = client.token();
         try (Response response = request.sendOk()) {
           copy(response.body(), terminal);
         }
-      } while (request.hasOutdatedToken());
+      } while (!client.token().equals(token));
     }
     terminal.print("");
     terminal.print("The agent closed the log stream. It has probably stopped.");

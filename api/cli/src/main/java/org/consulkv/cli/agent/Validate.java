@@ -2,11 +2,11 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
 
 /// `consul validate`.
 public final class Validate extends Command {

@@ -4,13 +4,13 @@ import java.util.List;
 import org.consulkv.base.release.Release;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul version`, also `consul -v` and `consul --version`.
 public final class Version extends Command {

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP API as a shared watch uses it. The simulator has its own implementation.

@@ -1,9 +1,9 @@
 package org.consulkv.cli.alert;
 
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
 
 /// A command about one shared watch.
 abstract class AlertCommand extends ClientCommand {

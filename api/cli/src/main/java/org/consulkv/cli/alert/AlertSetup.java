@@ -13,15 +13,15 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.SecretFile;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul alert setup`.
 public final class AlertSetup extends AlertCommand {

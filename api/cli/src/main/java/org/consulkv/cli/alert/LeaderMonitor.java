@@ -3,8 +3,8 @@ package org.consulkv.cli.alert;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Reports once that this agent finds no leader. No agent can lock a shared watch then, and nothing

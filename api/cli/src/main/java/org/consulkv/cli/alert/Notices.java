@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.consulkv.cli.activity.ActivityPage;
 import org.consulkv.cli.activity.ActivityText;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The messages of a shared watch that are not in the activity log. They have the fields of a row,
 /// and a negative ID.

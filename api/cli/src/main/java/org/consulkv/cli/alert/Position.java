@@ -3,10 +3,10 @@ package org.consulkv.cli.alert;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
+import org.consulkv.protocol.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The progress of a shared watch, as its key `position` stores it in JSON.

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
 
 /// `consul alert test`. The sender delivers the alert, so the test covers its way to the receiver.
 public final class SendTestAlert extends AlertCommand {

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.activity.ActivityPage;
 import org.consulkv.cli.activity.ActivityQuery;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// One agent's part in a watch of the activity log that several agents share (ADR 0920). A lock

@@ -1,9 +1,9 @@
 package org.consulkv.cli.catalog;
 
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.Request;
 
 /// Parses flags with `key=value` pairs, and adds them to requests.
 public final class NodeMeta {

@@ -2,6 +2,8 @@ package org.consulkv.cli.client;
 
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
 
 /// The parsed address of an agent.
 ///

@@ -8,32 +8,51 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP client for one agent. Opens a connection for each request.
+/// The transport of the command line, on plain sockets: they start faster than the client of the
+/// JDK, and reach Unix sockets. Opens a connection for each request.
 ///
 /// Threading: thread-safe; requests may be sent from several threads.
 
-public final class Client {
-  private final ClientConfig config;
-  private final AgentAddress target;
-  private final @Nullable Duration timeout;
+public final class Client implements Transport {
+  final ClientConfig config;
+  final AgentAddress target;
+  final @Nullable Duration timeout;
+
+  /// False for another server, from which a web page is a valid response.
+  final boolean isForAgent;
+
   private final Usage usage;
 
   /// See [#forOneAgent]; null if any agent may act.
-  private final @Nullable String node;
+  final @Nullable String node;
 
   public Client(ClientConfig config) {
-    this(config, null, new Usage(), null);
+    this(config, AgentAddress.parse(config.address(), config.tls()), null, new Usage(), null, true);
   }
 
   private Client(
-      ClientConfig config, @Nullable Duration timeout, Usage usage, @Nullable String node) {
-    this.node = node;
-    this.usage = usage;
-    this.timeout = timeout;
+      ClientConfig config,
+      AgentAddress target,
+      @Nullable Duration timeout,
+      Usage usage,
+      @Nullable String node,
+      boolean isForAgent) {
     this.config = config;
-    this.target = AgentAddress.parse(config.address(), config.tls());
+    this.target = target;
+    this.timeout = timeout;
+    this.usage = usage;
+    this.node = node;
+    this.isForAgent = isForAgent;
   }
 
   /// Returns a source of requests to a URL whose server is not an agent.
@@ -59,7 +78,13 @@ public final class Client {
             false,
             System.getenv());
     return () ->
-        new Request(config, to.server(), null, new Usage(), method, to.location()).toOtherServer();
+        new Client(config, to.server(), null, new Usage(), null, false)
+            .request(method, to.location());
+  }
+
+  /// Returns a client for the same address, whose server is not an agent.
+  public Client toOtherServer() {
+    return new Client(config, target, timeout, usage, node, false);
   }
 
   /// Returns the name or IP address of the agent; `localhost` for a unix socket.
@@ -72,19 +97,34 @@ public final class Client {
     return !config.datacenter().isEmpty();
   }
 
-  /// Creates a GET request. The flags `-stale` and `-datacenter` apply to it.
-  ///
-  /// @param path percent-encoded, starting with `/v1`
+  /// The flag `-stale` applies to it.
+  @Override
   public Request get(String path) {
     Request request = request("GET", path);
     return config.stale() ? request.param("stale", "") : request;
   }
 
-  public Request put(String path) {
-    return request("PUT", path);
+  /// The flags `-datacenter`, `-namespace` and `-partition` apply to it.
+  @Override
+  public Request request(String method, String path) {
+    var request = new Request(this, method, path);
+    request.paramIfGiven("dc", config.datacenter());
+    request.paramIfGiven("ns", config.namespace());
+    request.paramIfGiven("partition", config.partition());
+    return request;
   }
 
-  /// The current secret of the token; empty for none.
+  @Override
+  public Response send(Request request) {
+    return new Exchange(this, request).send();
+  }
+
+  @Override
+  public ClientClock clock() {
+    return SystemClock.INSTANCE;
+  }
+
+  @Override
   public String token() {
     return config.token().secret();
   }
@@ -93,24 +133,40 @@ public final class Client {
     return !token().isEmpty();
   }
 
-  public Request post(String path) {
-    return request("POST", path);
+  @Override
+  public ClientError unexpected(Response response, ClientError error) {
+    return failed(response.request().path(), error);
   }
 
-  public Request delete(String path) {
-    return request("DELETE", path);
+  /// Reports a failure to the [listener][Usage#onFailure], and returns it.
+  ClientError failed(String path, ClientError error) {
+    String address = target.unix() ? target.host() : target.hostPort().toString();
+    usage.attempted = true;
+    usage.failureListener.accept(
+        new RequestFailure(
+            address,
+            target.tls(),
+            path,
+            error.status(),
+            error.kind(),
+            error.fault(),
+            error.reason(),
+            error.text()));
+    return error;
   }
 
-  /// Creates a request with any method.
-  public Request request(String method, String path) {
-    return new Request(config, target, timeout, usage, method, path).forAgent(node);
+  @Override
+  public void recordEmpty(Response response) {
+    if (!hasToken() && response.header("X-Consul-Default-Acl-Policy").equals("deny")) {
+      usage.anonymousEmptyReads.incrementAndGet();
+    }
   }
 
   /// Returns a client whose requests below `/v1/agent/` are refused by any agent but the intended.
   ///
   /// @param name its node name; empty for the agent that has the address to itself
   public Client forOneAgent(String name) {
-    return new Client(config, timeout, usage, name);
+    return new Client(config, target, timeout, usage, name, isForAgent);
   }
 
   /// Returns a client for the same agent that sends another token.
@@ -137,17 +193,20 @@ public final class Client {
             config.partition(),
             config.stale(),
             config.environment()),
+        target,
         timeout,
         usage,
-        node);
+        node,
+        isForAgent);
   }
 
-  /// Returns a client whose requests fail if they take longer, including the whole response.
+  @Override
   public Client withTimeout(Duration limit) {
-    return new Client(config, limit, usage, node);
+    return new Client(config, target, limit, usage, node, isForAgent);
   }
 
   /// Returns a client for the lookups of a hint, which do not count in [#usage].
+  @Override
   public Client forHints() {
     return new Client(config).withTimeout(Duration.ofSeconds(2));
   }
@@ -203,18 +262,6 @@ public final class Client {
       thresholdListener.run();
     }
 
-    ClientError failed(RequestFailure failure, Duration retryAfter) {
-      attempted = true;
-      failureListener.accept(failure);
-      return new ClientError(
-          failure.message(),
-          failure.status(),
-          failure.kind(),
-          failure.fault(),
-          failure.reason(),
-          retryAfter);
-    }
-
     void addWrite() {
       written = true;
     }
@@ -227,10 +274,6 @@ public final class Client {
       if (response.header("X-Consul-Below-Threshold").equals("true")) {
         reportBelowThreshold();
       }
-    }
-
-    void addAnonymousEmptyRead() {
-      anonymousEmptyReads.incrementAndGet();
     }
 
     /// Whether all requests were reads, and access control has removed results. An agent reports

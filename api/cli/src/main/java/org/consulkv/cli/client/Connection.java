@@ -25,6 +25,7 @@ import org.consulkv.base.http.TunnelHandshake;
 import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.tls.HostNames;
+import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to the agent.
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// [#send] has a timeout.
 ///
 /// Threading: confined to one thread, except [#close].
-final class Connection {
+final class Connection implements Response.Source {
   private static final int CONNECT_MILLIS = 30_000;
   private static final int PROBE_SECONDS = 5;
   private static final int PROBES = 3;
@@ -175,7 +176,8 @@ final class Connection {
   /// with a timeout, or on a Unix socket, whose peer cannot vanish unnoticed.
   ///
   /// @param timeout zero for no limit
-  void setReadTimeout(Duration timeout) throws IOException {
+  @Override
+  public void setReadTimeout(Duration timeout) throws IOException {
     if (plain != null && plain.socket instanceof Socket tcp) {
       tcp.setKeepAlive(true);
       if (tcp.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
@@ -230,7 +232,8 @@ final class Connection {
     return out;
   }
 
-  void close() {
+  @Override
+  public void close() {
     try {
       socket.close();
     } catch (Exception e) {

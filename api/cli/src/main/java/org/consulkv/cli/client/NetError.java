@@ -8,6 +8,7 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 import org.consulkv.base.http.ProxyException;
 import org.consulkv.base.tls.CertificateRefusal;
+import org.consulkv.protocol.http.NetworkFault;
 import org.jspecify.annotations.Nullable;
 
 /// A network error, with a text in the wording of Go's `net` package, which scripts may compare.
@@ -36,7 +37,7 @@ record NetError(NetworkFault fault, String text) {
           reason.equals(DENIED) ? NetworkFault.PERMISSION_DENIED : NetworkFault.UNREACHABLE,
           "dial " + peer + ": connect: " + reason);
     }
-    if (isClosed(error)) {
+    if (NetworkFault.isClosed(error)) {
       return new NetError(NetworkFault.CLOSED, "read " + peer + ": connection reset by peer");
     }
     return new NetError(
@@ -46,14 +47,6 @@ record NetError(NetworkFault fault, String text) {
   /// Wraps a failure to load the files for TLS, or of a handshake.
   static IOException ofTls(@Nullable String reason, Exception cause) {
     return new SSLException("tls: " + reason, cause);
-  }
-
-  /// Whether the other side has closed or reset the connection.
-  static boolean isClosed(IOException error) {
-    String message = String.valueOf(error.getMessage());
-    return error instanceof EOFException
-        || message.contains("Connection reset")
-        || message.contains("Broken pipe");
   }
 
   private static NetworkFault tlsFault(SSLException error) {

@@ -1,6 +1,8 @@
 package org.consulkv.cli.client;
 
 import org.consulkv.base.text.Ascii;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
 
 /// The destination of a request: a URL, or where any number of redirects have led.
 ///

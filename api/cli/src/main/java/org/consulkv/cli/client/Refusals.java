@@ -4,14 +4,14 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.RetryAfter;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Waits out the refusals of a command's requests: status 429, and the kind `overloaded` with
 /// `Retry-After`. Such a request has had no effect, even if it is a write.
@@ -22,15 +22,6 @@ import java.util.function.LongSupplier;
 ///
 /// Threading: thread-safe.
 final class Refusals {
-  /// Consul sends no `Retry-After`.
-  private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
-
-  /// Longer than any request waits.
-  private static final Duration MAX_PAUSE = Duration.ofHours(1);
-
-  /// The routes for health also use status 429 for their result, but without `Retry-After`.
-  private static final String HEALTH = "/v1/(agent/health/.*|operator/autopilot/(health|state))";
-
   private static final String VITAL =
       "/v1/(session/(renew|destroy)|kv-(renew|heartbeat)|agent/check/(pass|warn|fail|update)"
           + "|agent/service/deregister)/.*|/v1/kv/.*[?&]release=.*";
@@ -49,45 +40,15 @@ final class Refusals {
     budget = new RetryBudget(clockNanos);
   }
 
-  /// Returns the least pause after a refusal, and zero for any other response.
-  static Duration retryAfter(Response response, String path) {
-    if (response.status() != 429 && response.status() != 503) {
-      return Duration.ZERO;
-    }
-    String header = response.header("Retry-After");
-    boolean isRefusal =
-        response.status() == 429
-            ? !header.isEmpty() || !path.matches(HEALTH)
-            : !header.isEmpty() && response.header(FailureKind.HEADER).equals("overloaded");
-    return isRefusal ? parse(header) : Duration.ZERO;
-  }
-
-  /// The header has seconds or a date.
-  private static Duration parse(String text) {
-    long seconds;
-    try {
-      seconds =
-          text.matches("\\d{1,18}")
-              ? Long.parseLong(text)
-              : Instant.now()
-                      .until(
-                          ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME),
-                          ChronoUnit.SECONDS)
-                  + 1;
-    } catch (DateTimeParseException _) {
-      seconds = 0;
-    }
-    return Duration.ofSeconds(Math.clamp(seconds, MIN_PAUSE.toSeconds(), MAX_PAUSE.toSeconds()));
-  }
-
   /// Sends a request until it is not refused, and returns its last response.
   ///
   /// @param limit for how long to wait
-  Response send(Request request, Duration limit) throws InterruptedException {
+  Response send(Request request, Supplier<Response> attempt, Duration limit)
+      throws InterruptedException {
     long startNanos = clockNanos.getAsLong();
     budget.countCall();
-    Response response = request.follow();
-    for (Duration pause = pauseAfter(response, request); !pause.isZero(); ) {
+    Response response = attempt.get();
+    for (Duration pause = pauseAfter(response); !pause.isZero(); ) {
       boolean isVital = request.pathAndQuery().matches(VITAL);
       do {
         Duration left = limit.minusNanos(clockNanos.getAsLong() - startNanos);
@@ -98,8 +59,8 @@ final class Refusals {
         response.detach();
         delay.pause(Collections.min(List.of(RetryDelay.jittered(Duration.ZERO, pause), left)));
       } while (!isVital && !budget.tryTake());
-      response = request.follow();
-      pause = pauseAfter(response, request);
+      response = attempt.get();
+      pause = pauseAfter(response);
       if (pause.isZero() && !isVital) {
         budget.refund();
       }
@@ -108,10 +69,10 @@ final class Refusals {
   }
 
   /// Returns zero if the request must not be repeated.
-  private static Duration pauseAfter(Response response, Request request) {
+  private static Duration pauseAfter(Response response) {
     return response.header("X-Consul-Error-Effect").equals("unknown")
         ? Duration.ZERO
-        : retryAfter(response, request.path());
+        : RetryAfter.of(response);
   }
 
   private void note(Response refusal) {

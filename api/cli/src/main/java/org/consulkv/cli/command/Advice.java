@@ -7,11 +7,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.NetworkFault;
-import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.NetworkFault;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Says why a request failed and what to do next, for all commands.
 ///

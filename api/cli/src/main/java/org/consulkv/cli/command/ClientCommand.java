@@ -2,10 +2,12 @@ package org.consulkv.cli.command;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.RequestFailure;
 
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {

@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.GoValues;
+import org.consulkv.protocol.http.ClientError;
 import org.jspecify.annotations.Nullable;
 
 /// The flags with the agent's address, token and certificates, which all commands share, and the

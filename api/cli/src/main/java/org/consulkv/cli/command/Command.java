@@ -14,6 +14,8 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.OptionOrder;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
 import org.jspecify.annotations.Nullable;
 
 /// A command with its flags and help. The constructor declares the flags. An object runs only once.

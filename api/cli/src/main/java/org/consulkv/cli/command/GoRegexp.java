@@ -2,6 +2,7 @@ package org.consulkv.cli.command;
 
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import org.consulkv.process.CommandError;
 
 /// Compiles regular expressions. Errors have the wording of Go's `regexp` package.
 public final class GoRegexp {

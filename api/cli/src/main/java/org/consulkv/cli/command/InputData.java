@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.consulkv.cli.client.FileInput;
 import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.process.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// Input that can be read several times, even if it comes from a pipe, and may be larger than the

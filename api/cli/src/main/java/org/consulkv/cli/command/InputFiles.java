@@ -10,7 +10,8 @@ import java.util.Locale;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.RawText;
-import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.PercentEncoding;
 
 /// Reads input from files, arguments and standard input. Errors have Consul's wording.
 public final class InputFiles {

@@ -1,7 +1,7 @@
 package org.consulkv.cli.command;
 
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Keeps the name of the virtual node out of text for people. They never chose it, so commands say
 /// that an instance or session has no agent, and do not list or count that node as a machine.

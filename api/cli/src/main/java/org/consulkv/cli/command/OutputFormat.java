@@ -1,7 +1,7 @@
 package org.consulkv.cli.command;
 
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// The option `-format` of the commands that list or read. See [Command#outputFormat].
 public final class OutputFormat {

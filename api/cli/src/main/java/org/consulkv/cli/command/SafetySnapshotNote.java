@@ -6,7 +6,7 @@ import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.client.Response;
+import org.consulkv.protocol.http.Response;
 
 /// Says on standard error where the leader has saved the data that a command has destroyed, and how
 /// to get them back. Scripts get it too, because their logs are read after the mistake.

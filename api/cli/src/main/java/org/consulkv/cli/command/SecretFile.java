@@ -6,6 +6,7 @@ import java.util.List;
 import org.consulkv.base.file.Pipes;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
 
 /// Checks the file for a new secret before that is created. The file may have the only copy of
 /// another secret, so a command replaces it only with `-replace`.

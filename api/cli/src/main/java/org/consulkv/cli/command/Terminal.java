@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.Output;
 import org.jspecify.annotations.Nullable;
 
 /// Environment variables, standard input and the two outputs of a command. Commands use it instead
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread. The streams may be used by other threads while the command
 /// waits for them.
-public final class Terminal {
+public final class Terminal implements Output {
   private final Map<String, String> environment;
   private final InputStream in;
   private final OutputStream out;
@@ -128,6 +131,7 @@ public final class Terminal {
   }
 
   /// Prints a line on standard output.
+  @Override
   public void print(String line) {
     write(out, Ascii.bytes(line));
   }
@@ -138,11 +142,13 @@ public final class Terminal {
   }
 
   /// Prints a line about the command's progress on standard output, if that can be written.
+  @Override
   public void log(String line) {
     writeMessage(out, Ascii.bytes(line));
   }
 
   /// Prints a line on standard error, if that can be written.
+  @Override
   public void error(String line) {
     writeMessage(err, Ascii.bytes(line));
     for (Supplier<List<String>> due : hints.take(line)) {

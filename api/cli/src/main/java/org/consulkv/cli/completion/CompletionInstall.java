@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
 
 /// `consul completion install` and `uninstall`. Files are changed in place and byte for byte, which
 /// keeps their links, owner, mode and encoding.

@@ -3,8 +3,8 @@ package org.consulkv.cli.completion;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.ExitCode;
 
 /// `consul completion bash` and `zsh`.
 final class CompletionScript extends Command {

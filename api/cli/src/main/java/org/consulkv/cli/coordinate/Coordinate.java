@@ -2,7 +2,7 @@ package org.consulkv.cli.coordinate;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// A network coordinate. All numbers are in seconds.
 ///

@@ -3,16 +3,16 @@ package org.consulkv.cli.demo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.NetworkFault;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.NetworkFault;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Response;
 
 /// `consul demo kill` and `consul demo restart`, which the running [Demo] carries out.
 public final class DemoFault extends Command {
@@ -75,8 +75,8 @@ public final class DemoFault extends Command {
     try (Response response =
         Topology.clientOf(topology.controlPort())
             .withTimeout(TIMEOUT)
-            .put(path)
             .toOtherServer()
+            .put(path)
             .send()) {
       if (!response.header(Demo.MARKER).isEmpty()) {
         String report = response.text().strip();

@@ -6,19 +6,19 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.process.Presence;
 import org.consulkv.cli.services.Placement;
 import org.consulkv.cli.services.ServiceRegistration;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// `consul demo serve`. One process serves and holds the presence, so that the demo needs no
 /// further program.

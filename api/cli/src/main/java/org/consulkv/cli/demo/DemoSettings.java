@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.Exclusions;
 import org.consulkv.cli.kv.FolderWatch;
@@ -17,6 +15,8 @@ import org.consulkv.cli.rollout.Turn;
 import org.consulkv.cli.rollout.TurnWatch;
 import org.consulkv.cli.rollout.Waves;
 import org.consulkv.cli.services.ServiceRegistration;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// The one setting of the demo's service, its number of workers. Instances load it in waves as
 /// those of `consul services run -config` do, but without files and a second process.

@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.FileTrees;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.demo.Topology.Node;
 import org.consulkv.cli.demo.Topology.Role;
-import org.consulkv.cli.process.ChildProcess;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
 
 /// Owns the processes of the demo, and the temporary directory with their data and logs.
 ///

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
 
 /// The processes of the demo and their ports. All listen on 127.0.0.1, the only loopback address
 /// that every system has.

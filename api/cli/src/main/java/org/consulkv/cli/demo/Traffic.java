@@ -3,8 +3,8 @@ package org.consulkv.cli.demo;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Sends one request after the other, as an application would, and records how a fault affects
 /// them. It repeats no request.

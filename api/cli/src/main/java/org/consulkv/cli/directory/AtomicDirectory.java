@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileTrees;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.command.CommandError;
+import org.consulkv.process.CommandError;
 
 /// A directory whose files all change at one instant, with the layout of a Kubernetes volume.
 ///

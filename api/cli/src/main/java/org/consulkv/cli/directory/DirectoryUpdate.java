@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileTrees;
-import org.consulkv.cli.command.CommandError;
+import org.consulkv.process.CommandError;
 
 /// Writes and deletes files inside one directory. The names come from keys, and are not trusted.
 ///

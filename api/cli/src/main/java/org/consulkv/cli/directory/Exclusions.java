@@ -7,7 +7,7 @@ import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
-import org.consulkv.cli.command.CommandError;
+import org.consulkv.process.CommandError;
 
 /// Selects the names that are neither read, written nor deleted, as files or as keys.
 ///

@@ -1,9 +1,9 @@
 package org.consulkv.cli.directory;
 
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.process.CommandError;
 
 /// Limits the files, or the keys, that a sync holds in memory to a third of the heap.
 ///

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The declaration of a flag, from which its line in the help is derived, and its values from the
 /// command line.

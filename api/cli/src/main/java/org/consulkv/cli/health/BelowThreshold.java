@@ -3,9 +3,9 @@ package org.consulkv.cli.health;
 import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Describes the services and key prefixes that are below their health threshold.
 final class BelowThreshold {

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Describes the automatic removals that the leader's removal brake holds back.
 final class BrakeHolds {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import org.consulkv.cli.client.ClientError;
+import org.consulkv.protocol.http.ClientError;
 
 /// Formats times and outputs of checks for tables.
 public final class HealthText {

@@ -1,6 +1,6 @@
 package org.consulkv.cli.health;
 
-import org.consulkv.cli.command.ExitCode;
+import org.consulkv.process.ExitCode;
 
 /// The statuses of checks, the worst first.
 public enum Severity {

@@ -5,8 +5,8 @@ import java.util.Base64;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.ExitCode;
 
 /// `consul keygen`.
 public final class Keygen extends Command {

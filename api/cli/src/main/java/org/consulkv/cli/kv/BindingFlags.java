@@ -4,13 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.base.text.ProbeTarget;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The flags that give a key checks. They are sent as parameters of the same names, and the agent
 /// validates them.

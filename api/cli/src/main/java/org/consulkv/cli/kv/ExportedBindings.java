@@ -2,9 +2,9 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the field `binding` of an export: a binding as the API accepts it, and the node of the

@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.directory.Exclusions;
 import org.consulkv.cli.directory.RelativeNames;
 import org.consulkv.cli.rollout.Revision;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a folder of keys for somebody who keeps it as files.

@@ -8,15 +8,15 @@ import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.kv.GuardedWrite.Stored;
 import org.consulkv.cli.rollout.Bake;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Writes keys, watches services, and undoes the write if it harms them.

@@ -2,11 +2,11 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
 
 /// The flags with which a write is undone if it harms a service.
 final class GuardFlags {

@@ -13,14 +13,14 @@ import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.rollout.Bake;
 import org.consulkv.cli.rollout.Instance;
 import org.consulkv.cli.rollout.InstanceList;
 import org.consulkv.cli.rollout.Publication;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
 ///

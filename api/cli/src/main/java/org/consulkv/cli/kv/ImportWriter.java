@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonNumber;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonNumber;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the keys of an import in their order, and stops at the first one that fails. A large

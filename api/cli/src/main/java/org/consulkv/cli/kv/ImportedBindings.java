@@ -2,9 +2,9 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the field `binding` of an export to the binding to write. The agent that receives a

@@ -4,14 +4,14 @@ import java.util.List;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Reads the argument with a key or prefix.
 final class KeyArgument {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Response;
 
 /// Completes the name of a key, one folder at a time.
 public final class KeyCompletion {

@@ -2,19 +2,19 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 
 /// `consul kv delete`.
 public final class KvDelete extends ClientCommand {

@@ -8,18 +8,19 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Download;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul kv diff`.
@@ -92,7 +93,7 @@ public final class KvDiff extends ClientCommand {
   private Response read(Client client, String key, String point) {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("at", point);
     request.paramIf(recurse.isOn(), "recurse", "");
-    return KvPair.orExplained(request.send()).downloaded();
+    return Download.of(KvPair.orExplained(request.send()));
   }
 
   private static void print(JsonObject difference, Terminal terminal) {

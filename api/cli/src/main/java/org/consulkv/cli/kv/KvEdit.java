@@ -11,16 +11,16 @@ import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 
 /// `consul kv edit`.

@@ -10,23 +10,24 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Download;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.snapshot.SnapshotFile;
 import org.consulkv.cli.snapshot.StateReader;
 import org.consulkv.cli.snapshot.StateReader.SavedKey;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul kv export`.
 public final class KvExport extends ClientCommand {
@@ -71,7 +72,7 @@ public final class KvExport extends ClientCommand {
             .param("details", "");
     try (Progress progress = terminal.progress()) {
       progress.step("Downloading");
-      try (Response response = KvPair.orExplained(request.send()).downloaded();
+      try (Response response = Download.of(KvPair.orExplained(request.send()));
           var bindings = new ExportedBindings(client, prefix)) {
         Stream<KvPair> pairs =
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))

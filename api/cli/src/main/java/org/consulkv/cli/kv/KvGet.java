@@ -3,17 +3,18 @@ package org.consulkv.cli.kv;
 import java.util.Iterator;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Download;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul kv get`.
 public final class KvGet extends ClientCommand {
@@ -192,7 +193,7 @@ public final class KvGet extends ClientCommand {
     if (!keys.isOn() && detailed.isOn() && !at.isSet()) {
       request.param("details", "");
     }
-    try (Response response = send(request, terminal).downloaded()) {
+    try (Response response = Download.of(send(request, terminal))) {
       Iterator<Object> entries = KvPair.elements(response);
       if (!list && !entries.hasNext()) {
         return missing(client, key, terminal);
@@ -203,7 +204,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printKeys(Request request, Terminal terminal) {
-    try (Response response = send(request.param("keys", ""), terminal).downloaded()) {
+    try (Response response = Download.of(send(request.param("keys", ""), terminal))) {
       if (response.status() != KvPair.NOT_FOUND) {
         for (Object key = response.nextElement(); key != null; key = response.nextElement()) {
           terminal.printData(JsonObject.textOf(key));
@@ -214,7 +215,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printTree(Request request, Terminal terminal) {
-    try (Response response = send(request.param("recurse", ""), terminal).downloaded()) {
+    try (Response response = Download.of(send(request.param("recurse", ""), terminal))) {
       boolean first = true;
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (!first && detailed.isOn()) {

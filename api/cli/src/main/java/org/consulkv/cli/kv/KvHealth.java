@@ -8,9 +8,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Download;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.Columns;
@@ -21,7 +19,10 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.health.HealthText;
 import org.consulkv.cli.health.Severity;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul kv health`.
@@ -72,7 +73,7 @@ public final class KvHealth extends ClientCommand {
   /// Requests the health of all keys under a prefix. The status is 200 or 404.
   static Response list(Client client, String prefix) {
     Request request = client.get("/v1/kv-health/" + PercentEncoding.key(prefix));
-    return KvPair.orExplained(request.param("recurse", "").send()).downloaded();
+    return Download.of(KvPair.orExplained(request.param("recurse", "").send()));
   }
 
   /// Describes the first check that has the key's status, on one line. An inherited check can only

@@ -3,18 +3,18 @@ package org.consulkv.cli.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.process.Presence;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.RequestFailure;
 
 /// `consul kv heartbeat`.
 public final class KvHeartbeat extends ClientCommand {

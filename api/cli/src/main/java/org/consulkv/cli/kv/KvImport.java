@@ -6,19 +6,19 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonNumber;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonNumber;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 
 /// `consul kv import`.
 public final class KvImport extends ClientCommand {

@@ -5,17 +5,18 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.Download;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul kv ls`. It keeps only the previous name in memory.
 public final class KvLs extends ClientCommand {
@@ -49,7 +50,7 @@ public final class KvLs extends ClientCommand {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("keys", "");
     request.paramIf(depth.isSet(), "depth", depth.text());
     request.paramIf(passing.isOn(), "passing", "");
-    try (Response response = KvPair.orExplained(request.send()).downloaded()) {
+    try (Response response = Download.of(KvPair.orExplained(request.send()))) {
       Iterator<Object> names = KvPair.elements(response);
       if (format.printed(names, terminal)) {
         return ExitCode.OK;

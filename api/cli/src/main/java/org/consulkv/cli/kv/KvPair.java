@@ -3,8 +3,8 @@ package org.consulkv.cli.kv;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// An entry of the key-value store, as returned by the HTTP API.

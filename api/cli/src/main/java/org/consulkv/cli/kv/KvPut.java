@@ -5,14 +5,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.ShellWords;
@@ -20,6 +14,12 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.Response;
 
 /// `consul kv put`.
 public final class KvPut extends ClientCommand {

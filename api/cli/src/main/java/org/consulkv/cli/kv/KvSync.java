@@ -13,12 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.AtomicDirectory;
@@ -26,6 +22,10 @@ import org.consulkv.cli.directory.DirectoryReader;
 import org.consulkv.cli.directory.DirectoryUpdate;
 import org.consulkv.cli.directory.Exclusions;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.Response;
 
 /// `consul kv sync`.
 public final class KvSync extends ClientCommand {

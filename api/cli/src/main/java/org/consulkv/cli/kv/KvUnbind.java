@@ -2,12 +2,12 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.PercentEncoding;
 
 /// `consul kv unbind`.
 public final class KvUnbind extends ClientCommand {

@@ -11,24 +11,24 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.WatchQuery;
 import org.consulkv.cli.watch.WatchResult;
 import org.consulkv.cli.watch.WatchSpec;
 import org.consulkv.cli.watch.Watcher;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// `consul kv watch`.
 ///

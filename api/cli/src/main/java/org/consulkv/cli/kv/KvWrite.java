@@ -3,12 +3,12 @@ package org.consulkv.cli.kv;
 import java.util.Base64;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Requests that write keys.
 final class KvWrite {

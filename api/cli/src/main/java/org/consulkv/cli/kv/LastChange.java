@@ -2,11 +2,11 @@ package org.consulkv.cli.kv;
 
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Finds the change that `kv diff` and `kv rollback` mean if they are given no point.
 final class LastChange {

@@ -1,11 +1,11 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.RequestFailure;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.RequestFailure;
 
 /// The options without which a sync or a rollback destroys nothing that its caller has not named.
 final class LossFlags {

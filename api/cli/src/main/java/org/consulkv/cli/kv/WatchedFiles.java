@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Set;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.directory.Exclusions;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Keeps a directory current with a folder of keys, for `consul kv sync -to-files -watch`.
 ///

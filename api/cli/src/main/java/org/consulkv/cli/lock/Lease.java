@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.process.ChildProcess;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// The time for which no other client can start to use a lock. A session can end at any moment
 /// without its owner's knowledge, but its keys then stay blocked for the lock delay. So the lease

@@ -6,16 +6,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.process.Signal;
-import org.consulkv.cli.process.SignalRelay.StopSignals;
 import org.consulkv.cli.watch.ScriptHandler;
+import org.consulkv.process.Signal;
+import org.consulkv.process.SignalRelay.StopSignals;
+import org.consulkv.protocol.http.RequestFailure;
 
 /// `consul lock`.
 public final class Lock extends ClientCommand {
@@ -49,7 +49,8 @@ public final class Lock extends ClientCommand {
   private final Flag shell =
       flags.declare(
           "shell", FlagKind.SWITCH, "true", "Runs PROGRAM through $SHELL, or else /bin/sh");
-  private final Flag stopSignal = StopSignals.declare(flags);
+  private final Flag stopSignal =
+      flags.string("stop-signal", "SIGNAL", "Stops PROGRAM with this signal, such as QUIT");
   private final Flag timeout =
       flags.declare(
           "timeout",
@@ -143,7 +144,9 @@ public final class Lock extends ClientCommand {
             childExitCode.isOn(),
             verbose.isOn(),
             // Consul sends SIGTERM after an interrupt.
-            StopSignals.of(stopSignal, it -> it.equals(Signal.INT) ? Signal.TERM : it));
+            StopSignals.of(
+                stopSignal.isSet() ? stopSignal.text() : null,
+                it -> it.equals(Signal.INT) ? Signal.TERM : it));
     return new LockRun(plan, new LockRequests(client, agentless.isOn()), terminal).run();
   }
 

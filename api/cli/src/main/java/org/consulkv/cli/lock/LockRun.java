@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.process.ChildProcess;
-import org.consulkv.cli.process.SignalRelay;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.process.SignalRelay;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Acquires a lock, runs the program, and releases the lock.
 ///

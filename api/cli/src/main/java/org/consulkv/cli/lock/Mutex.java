@@ -1,8 +1,8 @@
 package org.consulkv.cli.lock;
 
 import java.time.Duration;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// A key that one session can hold at a time. The protocol and the flags of the key are the same as
 /// in Consul's other clients.

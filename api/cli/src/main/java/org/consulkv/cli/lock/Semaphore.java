@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// A lock with several holders. The protocol is the same as in Consul's other clients: each
 /// contender holds a key of its own under the prefix, and the key `.lock` lists the contenders that

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul operator raft recover`: writes the file that lets a stopped server continue after most
 /// servers are permanently lost. Without `-write` it only prints what it would do.

@@ -3,13 +3,13 @@ package org.consulkv.cli.operator;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.RequestFailure;
 
 /// `consul operator raft remove-peer`.
 public final class RaftRemovePeer extends ClientCommand {

@@ -4,19 +4,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ByteSize;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul operator top`.
 public final class Top extends ClientCommand {

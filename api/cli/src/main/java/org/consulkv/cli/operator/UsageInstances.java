@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul operator usage instances`.
 public final class UsageInstances extends ClientCommand {

@@ -2,9 +2,9 @@ package org.consulkv.cli.rollout;
 
 import java.util.List;
 import org.consulkv.cli.command.NodeNames;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// An instance of a service, as a rollout sees it.

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
+import org.consulkv.protocol.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The state of an instance's configuration, as it publishes it to others.

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Shows a [Turn] the instances of its service whenever they change.
 public final class TurnWatch {

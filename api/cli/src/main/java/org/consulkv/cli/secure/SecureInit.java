@@ -11,9 +11,9 @@ import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.ExitCode;
 
 /// `consul secure init`.
 public final class SecureInit extends Command {

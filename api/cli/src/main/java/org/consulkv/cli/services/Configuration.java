@@ -15,18 +15,18 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.directory.Exclusions;
 import org.consulkv.cli.kv.FolderWatch;
-import org.consulkv.cli.process.ChildProcess;
-import org.consulkv.cli.process.Signal;
-import org.consulkv.cli.process.SignalRelay;
 import org.consulkv.cli.rollout.Publication;
 import org.consulkv.cli.rollout.Revision;
 import org.consulkv.cli.rollout.Waves;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.Signal;
+import org.consulkv.process.SignalRelay;
+import org.consulkv.protocol.http.ClientError;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a folder of keys as files for a program, and gives it each change in its turn.

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.kv.FolderWatch;
-import org.consulkv.cli.process.Signal;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.Signal;
 import org.jspecify.annotations.Nullable;
 
 /// The options with which `consul services run` keeps a folder of keys as files for its program.

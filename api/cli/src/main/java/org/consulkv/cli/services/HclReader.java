@@ -2,7 +2,7 @@ package org.consulkv.cli.services;
 
 import java.io.IOException;
 import java.util.List;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Converts HCL to JSON. `app` implements it, because the command line must not depend on the
 /// configuration's parser.

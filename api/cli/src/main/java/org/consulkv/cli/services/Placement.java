@@ -2,14 +2,14 @@ package org.consulkv.cli.services;
 
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Selects whether requests about an instance address the agent's local state or the cluster.
 ///

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.kv.FolderWatch;
@@ -15,6 +14,7 @@ import org.consulkv.cli.rollout.Publication;
 import org.consulkv.cli.rollout.Turn;
 import org.consulkv.cli.rollout.TurnWatch;
 import org.consulkv.cli.rollout.Waves;
+import org.consulkv.process.CommandError;
 
 /// Takes one change up to the point where the program can get it: waits for the turn of the
 /// instance, writes the files aside, and validates them. Validation comes after the turn, so that

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.cli.process.ChildProcess;
-import org.consulkv.cli.process.SignalRelay;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.process.SignalRelay;
 
 /// The program of `consul services run`, which may be started several times.
 ///

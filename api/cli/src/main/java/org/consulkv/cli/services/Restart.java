@@ -2,9 +2,9 @@ package org.consulkv.cli.services;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.rollout.Instance;
 import org.consulkv.ports.RestartReason;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance out of discovery while its program restarts, and reports when that is ready.

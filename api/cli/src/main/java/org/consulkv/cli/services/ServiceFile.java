@@ -6,12 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.ShellWords;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// Reads service definitions from configuration files and converts them to the HTTP API's format.

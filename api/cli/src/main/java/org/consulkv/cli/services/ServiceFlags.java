@@ -3,12 +3,12 @@ package org.consulkv.cli.services;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.catalog.NodeMeta;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.json.JsonNumber;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonNumber;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The flags that describe one instance of a service.
 final class ServiceFlags {

@@ -12,14 +12,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.Retry;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.rollout.Publication;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.retry.Retry;
 import org.jspecify.annotations.Nullable;
 
 /// One instance with a TTL check, which the agent or the cluster may lose at any time.

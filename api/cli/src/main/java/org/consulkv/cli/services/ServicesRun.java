@@ -10,19 +10,19 @@ import org.consulkv.base.net.MachineName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonNumber;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.process.ChildProcess;
-import org.consulkv.cli.process.SignalRelay;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.process.SignalRelay;
+import org.consulkv.protocol.json.JsonNumber;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul services run`.
@@ -54,7 +54,8 @@ public final class ServicesRun extends OneAgentCommand {
       duration("drain", "5s", "Time between leaving discovery and stopping PROGRAM");
   private final Flag killAfter =
       duration("kill-after", "30s", "Time between the stop signal and SIGKILL for PROGRAM");
-  private final Flag stopSignal = SignalRelay.StopSignals.declare(flags);
+  private final Flag stopSignal =
+      flags.string("stop-signal", "SIGNAL", "Stops PROGRAM with this signal, such as QUIT");
   private final Flag deregisterAfter =
       duration("deregister-after", "10m", "Time after which an instance that has died is removed");
   private final Flag weight =
@@ -130,7 +131,9 @@ public final class ServicesRun extends OneAgentCommand {
     Duration stopTime = notNegative(drain).plus(notNegative(killAfter)).plus(REQUESTS);
     boolean awaitsPort = awaitPort.isOn() && serviceFlags.port() > 0;
     var port = new ServicePort(serviceFlags.address(), (int) serviceFlags.port());
-    var stopSignals = SignalRelay.StopSignals.of(stopSignal, received -> received);
+    var stopSignals =
+        SignalRelay.StopSignals.of(
+            stopSignal.isSet() ? stopSignal.text() : null, received -> received);
     var timing =
         new Restart.Timing(
             awaitsPort ? port : null, notNegative(grace), drain.duration(), killAfter.duration());

@@ -7,13 +7,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.process.Presence;
 import org.consulkv.ports.StartingOutput;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the registration of an instance follow the life of its program: critical while that

@@ -4,8 +4,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.consulkv.cli.command.ByteSize;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// Formats the output of `consul snapshot inspect`.
 final class InspectText {

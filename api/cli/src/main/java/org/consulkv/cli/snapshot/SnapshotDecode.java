@@ -6,15 +6,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul snapshot decode`. Needs no agent.
 public final class SnapshotDecode extends Command {

@@ -18,9 +18,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.tar.Tar;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 
 /// Reads a snapshot archive, which is a compressed tar of `meta.json`, `state.bin` and
 /// `SHA256SUMS`. Verifies the checksums.

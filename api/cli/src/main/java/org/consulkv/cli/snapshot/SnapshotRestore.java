@@ -6,14 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
@@ -21,6 +15,12 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 
 /// `consul snapshot restore`.
 public final class SnapshotRestore extends ClientCommand {

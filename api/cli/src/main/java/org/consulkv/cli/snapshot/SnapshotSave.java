@@ -12,19 +12,19 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.Pipes;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul snapshot save`. The file gets its final name only after it was verified.
 public final class SnapshotSave extends ClientCommand {

@@ -9,12 +9,12 @@ import java.util.HexFormat;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
+import org.consulkv.process.ExitCode;
 
 /// `consul tls ca create`.
 public final class TlsCaCreate extends Command {

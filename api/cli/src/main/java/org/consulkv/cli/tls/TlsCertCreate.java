@@ -10,14 +10,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
 
 /// `consul tls cert create`.
 public final class TlsCertCreate extends Command {

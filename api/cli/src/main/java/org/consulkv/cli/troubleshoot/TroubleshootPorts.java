@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.net.Destinations;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul troubleshoot ports`.
 public final class TroubleshootPorts extends Command {

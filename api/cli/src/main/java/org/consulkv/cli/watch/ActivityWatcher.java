@@ -8,12 +8,12 @@ import org.consulkv.cli.activity.ActivityPage;
 import org.consulkv.cli.activity.ActivityQuery;
 import org.consulkv.cli.activity.ActivityText;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.client.TemporaryFile;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the new rows of the activity log to a handler, in order.

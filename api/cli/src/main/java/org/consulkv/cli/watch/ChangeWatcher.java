@@ -5,12 +5,12 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// Follows the stream of changes of a key prefix or a service. The handler receives lists of
 /// events: one group of changes, or the whole state from `reset` to `sync`. After a failure of the

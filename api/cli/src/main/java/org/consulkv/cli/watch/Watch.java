@@ -7,20 +7,20 @@ import java.util.Map;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.activity.UnknownNames;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.GoValues;
-import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.retry.RetryDelay;
 
 /// `consul watch`.
 public final class Watch extends ClientCommand {

@@ -20,8 +20,8 @@ import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.FileThreads;
 import org.consulkv.cli.client.FileInput;
 import org.consulkv.cli.client.TemporaryFile;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// JSON on its way from an agent to the handler of a watch. It may be larger than the memory: all

@@ -7,14 +7,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.client.RetryDelay;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Repeats a blocking query, and calls a handler whenever the response has changed.

@@ -6,10 +6,10 @@ import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.command.NodeNames;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.rollout.Publication;
 import org.consulkv.cli.rollout.Revision;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

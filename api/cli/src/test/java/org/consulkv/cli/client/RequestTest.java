@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.testkit.tls.FakeProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

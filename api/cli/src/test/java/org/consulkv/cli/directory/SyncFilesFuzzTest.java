@@ -3,9 +3,9 @@ package org.consulkv.cli.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonReader;
+import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.testkit.fuzz.FuzzTarget;
 
 /// The files that `kv sync` expands into keys, and the JSON reader of all commands.

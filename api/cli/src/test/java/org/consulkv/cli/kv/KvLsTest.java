@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.protocol.json.JsonWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.CommandError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

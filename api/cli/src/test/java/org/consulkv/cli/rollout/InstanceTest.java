@@ -3,10 +3,10 @@ package org.consulkv.cli.rollout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.rollout.Instance.State;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
+import org.consulkv.protocol.json.JsonObject;
 import org.junit.jupiter.api.Test;
 
 class InstanceTest {

@@ -3,9 +3,9 @@ package org.consulkv.interop.migrate;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The settings that decide what a token may do, and that no snapshot has.
 ///

@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Compares two clusters through their HTTP APIs, so that the result does not depend on the

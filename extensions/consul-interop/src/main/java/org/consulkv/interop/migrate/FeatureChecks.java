@@ -6,12 +6,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.interop.support.ConsulFeature;
 import org.consulkv.interop.support.ConsulSupport;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Finds the releases and features of Consul that would stop working at the switch.
 ///

@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FileInput;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.client.Token;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.snapshot.ImportReport;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Copies snapshots from the old cluster to the new one.
 ///

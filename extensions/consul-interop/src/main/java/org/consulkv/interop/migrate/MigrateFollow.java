@@ -11,16 +11,16 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
 
 /// `consul migrate follow`.
 ///

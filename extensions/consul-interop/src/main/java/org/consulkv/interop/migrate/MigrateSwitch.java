@@ -8,19 +8,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.process.ChildProcess;
+import org.consulkv.process.ChildProcess;
+import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul migrate switch`.
 final class MigrateSwitch extends ClientCommand {

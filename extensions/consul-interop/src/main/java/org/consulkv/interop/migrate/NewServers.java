@@ -5,9 +5,9 @@ import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.Token;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The servers of consul-kv, through the API of one of them.
 ///

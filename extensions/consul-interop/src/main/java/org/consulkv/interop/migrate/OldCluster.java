@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.interop.migrate.OldServer.Raft;
+import org.consulkv.process.CommandError;
 
 /// Takes a snapshot with every acknowledged write from Consul, which has no read-only mode.
 ///

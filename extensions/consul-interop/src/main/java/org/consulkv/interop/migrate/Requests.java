@@ -11,12 +11,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FileInput;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The requests that both directions of the switch send, to either kind of server.
 ///

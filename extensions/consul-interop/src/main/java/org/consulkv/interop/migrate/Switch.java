@@ -14,15 +14,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.TemporaryFile;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.snapshot.ImportReport;
 import org.consulkv.cli.snapshot.SnapshotFile;
 import org.consulkv.interop.snapshot.ConsulImport;
 import org.consulkv.interop.snapshot.ConversionReport;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Replaces the servers of Consul by ours (ADR 0602).
 ///

@@ -8,7 +8,7 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Replaces our servers by those of Consul, which run outside the pool until they have the state.
 ///

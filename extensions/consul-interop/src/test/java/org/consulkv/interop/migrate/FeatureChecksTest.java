@@ -16,11 +16,11 @@ import java.util.stream.IntStream;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
 import org.consulkv.interop.support.ConsulFeature.Use;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

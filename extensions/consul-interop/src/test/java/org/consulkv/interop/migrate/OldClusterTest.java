@@ -7,7 +7,7 @@ import java.util.List;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.command.CommandError;
+import org.consulkv.process.CommandError;
 import org.junit.jupiter.api.Test;
 
 class OldClusterTest {

@@ -4,15 +4,15 @@ import java.nio.charset.StandardCharsets;
 import org.consulkv.cli.acl.AclKind;
 import org.consulkv.cli.acl.AclWriteCommand;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// `consul acl auth-method create` and `update`.

@@ -16,9 +16,9 @@ import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.cli.acl.AclCommand;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul login -type=oidc`: opens the provider's page in a browser, and receives the redirect on
 /// a local port (RFC 8252, section 7.3).

@@ -12,14 +12,14 @@ import org.consulkv.cli.acl.AclCommand;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.command.TokenSink;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.ports.SystemClock;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul login`.
 final class Login extends ClientCommand {

@@ -8,7 +8,7 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.client.Response;
+import org.consulkv.protocol.http.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.AfterEach;
@@ -47,8 +47,8 @@ class BrowserLoginTest {
     Await.until(() -> shell.err().contains("https://idp/"));
     try (Response page =
         new Client(ClientConfig.of(address))
-            .request("GET", "/oidc/callback?" + query)
             .toOtherServer()
+            .request("GET", "/oidc/callback?" + query)
             .send()) {
       return page.status();
     }

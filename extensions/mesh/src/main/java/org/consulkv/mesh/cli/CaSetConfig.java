@@ -4,11 +4,11 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul connect ca set-config`.
 final class CaSetConfig extends ClientCommand {

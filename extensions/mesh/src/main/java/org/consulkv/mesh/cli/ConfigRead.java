@@ -2,14 +2,14 @@ package org.consulkv.mesh.cli;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.RequestFailure;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul config read`.
 public final class ConfigRead extends ClientCommand {

@@ -2,13 +2,13 @@ package org.consulkv.mesh.cli;
 
 import java.io.IOException;
 import org.consulkv.cli.agent.AgentRuntime;
-import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
-import org.consulkv.cli.json.JsonError;
-import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// The commands of this package, by name, and their common code.

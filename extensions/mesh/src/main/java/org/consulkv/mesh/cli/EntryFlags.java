@@ -1,10 +1,10 @@
 package org.consulkv.mesh.cli;
 
 import java.util.List;
-import org.consulkv.cli.client.FailureKind;
-import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.PercentEncoding;
 
 /// The flags that name one configuration entry.
 record EntryFlags(Flag kind, Flag name) {

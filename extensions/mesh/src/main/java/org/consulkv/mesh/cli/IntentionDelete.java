@@ -4,9 +4,9 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.process.ExitCode;
 
 /// `consul intention delete`.
 final class IntentionDelete extends ClientCommand {

@@ -2,10 +2,10 @@ package org.consulkv.mesh.cli;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.PercentEncoding;
-import org.consulkv.cli.client.Request;
-import org.consulkv.cli.command.CommandError;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Requests and texts that the subcommands of `consul intention` share.
 final class Intentions {

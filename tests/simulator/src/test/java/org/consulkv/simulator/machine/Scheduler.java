@@ -88,9 +88,9 @@ public final class Scheduler {
   /// Starts a coroutine.
   ///
   /// @param steps schedules each of its steps as an event
-  void startCoroutine(Executor steps, Runnable task) {
+  Thread startCoroutine(Executor steps, Runnable task) {
     try {
-      ((Thread.Builder) COROUTINE_BUILDER.newInstance(steps))
+      return ((Thread.Builder) COROUTINE_BUILDER.newInstance(steps))
           .uncaughtExceptionHandler(uncaught)
           .start(() -> FileThreads.using(Runnable::run, task));
     } catch (ReflectiveOperationException e) {

@@ -119,7 +119,12 @@ public final class SimulatedProcess implements Clock, Timers, Executor {
 
   /// Runs a task that may block, in a coroutine of the [Scheduler].
   public void spawn(Runnable task) {
-    world().scheduler().startCoroutine(this, task);
+    Thread _ = start(task);
+  }
+
+  /// As [#spawn], for a coroutine that may be interrupted.
+  public Thread start(Runnable task) {
+    return world().scheduler().startCoroutine(this, task);
   }
 
   /// Blocks the calling coroutine.

@@ -42,6 +42,11 @@ public final class Caller {
     return process.name();
   }
 
+  /// Empty for none.
+  public String token() {
+    return token;
+  }
+
   public SimulatedCluster cluster() {
     return cluster;
   }

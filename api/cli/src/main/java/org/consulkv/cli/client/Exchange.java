@@ -1,0 +1,400 @@
+package org.consulkv.cli.client;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.ProxySettings;
+import org.consulkv.base.http.UserInfo;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.Response;
+import org.jspecify.annotations.Nullable;
+
+/// Sends one request over sockets. Each attempt opens a new connection.
+///
+/// Threading: confined to one thread.
+final class Exchange {
+  private static final int COPY_BYTES = 64 * 1024;
+  private static final int MAX_REDIRECTS = 10;
+  private static final int FORBIDDEN = 403;
+
+  private static final int MISDIRECTED = 421;
+
+  /// With seven agents behind a random balancer, all of them miss once in five million times.
+  private static final int MAX_CONNECTIONS_FOR_AGENT = 100;
+
+  private static final Duration REFUSAL_WAIT = Duration.ofMinutes(1);
+
+  /// Commands read these before their query, so they do not count as results.
+  private static final List<String> PREPARATIONS = List.of("/v1/agent/self", "/v1/agent/services");
+
+  private static final String EMPTY_OR_JSON = "(?s)\\s*|true\\s?|false|null\\s?|[\\[{\"].*";
+
+  private final Client client;
+  private final Request request;
+  private final ClientConfig config;
+  private final AgentAddress target;
+  private final @Nullable Duration timeout;
+  private final Client.Usage usage;
+  private final boolean toAgent;
+  private final @Nullable String node;
+  private final String method;
+  private final String path;
+  private final Map<String, List<String>> headers;
+  private final byte @Nullable [] body;
+  private final Request.@Nullable Upload stream;
+
+  /// The token of the last attempt.
+  private String secret = "";
+
+  Exchange(Client client, Request request) {
+    this.client = client;
+    this.request = request;
+    config = client.config;
+    target = client.target;
+    timeout = client.timeout;
+    usage = client.usage();
+    toAgent = client.isForAgent;
+    node = client.node;
+    method = request.method();
+    path = request.path();
+    headers = new LinkedHashMap<>(request.headers());
+    body = request.body();
+    stream = request.upload();
+  }
+
+  /// Sends the request, follows redirects, and reads the status and headers of the response.
+  /// Accepts any status, but no page that a proxy sends in place of the agent's response.
+  ///
+  /// Another host receives neither the token nor the password. A request of a command that a rate
+  /// limit or an overload has refused is [repeated][Request#waitingAtMost]: it had no effect, even
+  /// if it is a write. So is one whose token was refused, if the token file has another one by
+  /// then.
+  Response send() {
+    Response response = sendWhileRefused();
+    if (response.status() == FORBIDDEN && !client.token().equals(secret)) {
+      response.close();
+      return follow();
+    }
+    return response;
+  }
+
+  private Response sendWhileRefused() {
+    Refusals refusals = usage.refusals();
+    try {
+      return refusals == null
+          ? follow()
+          : refusals.send(
+              request,
+              this::follow,
+              Objects.requireNonNullElse(
+                  request.refusalWait(), Objects.requireNonNullElse(timeout, REFUSAL_WAIT)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ClientError(describe() + ": interrupted");
+    }
+  }
+
+  /// Sends the request once, and follows redirects.
+  private Response follow() {
+    secret = config.token().secret();
+    Redirect at = new Redirect(target, target.prefix() + request.pathAndQuery());
+    for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
+      Response response = sendToIntended(at);
+      int status = response.status();
+      if (!Redirect.isRedirect(status) || response.header("Location").isEmpty()) {
+        recordUse(response);
+        return verified(response, at);
+      }
+      Redirect next;
+      try {
+        next = at.resolve(response.header("Location"));
+      } catch (ClientError e) {
+        throw failure(response, e.text());
+      }
+      if (!mayRepeat(status, at, next)) {
+        if (next.server().equals(at.server()) && next.location().contains("/v1/")) {
+          return response; // the agent's redirect from a//b to a/b; a write must not go there
+        }
+        throw failure(
+            response, "refusing to follow the redirect (status " + status + ") to " + next);
+      }
+      response.close();
+      at = next;
+    }
+    throw new ClientError(describe() + ": stopped after " + MAX_REDIRECTS + " redirects");
+  }
+
+  /// A write keeps its method and body, because a GET in its place would only seem to succeed. It
+  /// follows 301 and 302 only to the same endpoint elsewhere, as from HTTP to HTTPS.
+  private boolean mayRepeat(int status, Redirect from, Redirect to) {
+    // Other bodies have tokens, gossip keys, private keys, or the passwords of checks.
+    boolean isData = path.matches("/v1/(kv|txn|session|event)(/.*)?");
+    boolean mayHoldSecret = path.startsWith("/v1/acl/") || (body != null && !isData);
+    if (toAgent && (stream != null || (mayHoldSecret && !target.isSameHost(to.server())))) {
+      return false;
+    }
+    return method.equals("GET")
+        || status >= 307
+        || (status != 303 && !to.equals(from) && to.location().endsWith(request.pathAndQuery()));
+  }
+
+  private Response verified(Response response, Redirect from) {
+    if (!toAgent) {
+      return response;
+    }
+    Response agents = fromAgent(response);
+    if (agents == null) {
+      throw failure(
+          response,
+          "the response of "
+              + from
+              + " (status "
+              + response.status()
+              + ") is not from an agent; check the address, and whether a proxy asks for a login");
+    }
+    // Without the token, lists would silently lack what the anonymous token may not read.
+    if (!secret.isEmpty()
+        && !target.isSameHost(from.server())
+        && (response.status() == 403
+            || response.header("X-Consul-Default-Acl-Policy").equals("deny"))) {
+      throw failure(
+          response,
+          "redirected to "
+              + from
+              + ", which needs a token; tokens are not sent to another host, so use that address");
+    }
+    return agents;
+  }
+
+  /// Returns null if the response claims success, or that something is missing, but cannot come
+  /// from an agent. It is then a web page, or a success of a write with a body that is not JSON.
+  private @Nullable Response fromAgent(Response response) {
+    if (response.status() / 100 != 2 && response.status() != 404) {
+      return response;
+    }
+    for (String line : response.headerLines()) {
+      if (Ascii.startsWith(line, "X-Consul-")) {
+        return response;
+      }
+    }
+    String type = Ascii.lower(response.header("Content-Type"));
+    if (type.contains("html")) {
+      return null;
+    } else if (method.equals("GET") || response.status() == 404 || type.contains("json")) {
+      return response;
+    }
+    try {
+      byte[] start = response.body().readNBytes("false".length());
+      return new String(start, StandardCharsets.ISO_8859_1).matches(EMPTY_OR_JSON)
+          ? response.withBody(
+              new SequenceInputStream(new ByteArrayInputStream(start), response.body()),
+              response.source())
+          : null;
+    } catch (IOException e) {
+      response.close();
+      throw Response.readError(e);
+    }
+  }
+
+  private ClientError failure(Response response, String reason) {
+    response.close();
+    return new ClientError(describe() + ": " + reason);
+  }
+
+  /// Connects again while a load balancer chooses other agents than the named one.
+  private Response sendToIntended(Redirect to) {
+    Response response = sendTo(to);
+    int limit = node == null || node.isEmpty() ? 1 : MAX_CONNECTIONS_FOR_AGENT;
+    for (int tried = 1; tried < limit && response.status() == MISDIRECTED; tried++) {
+      response.close();
+      response = sendTo(to);
+    }
+    return response;
+  }
+
+  private Response sendTo(Redirect to) {
+    AgentAddress server = to.server();
+    boolean named = !config.tlsServerName().isEmpty() && target.isSameHost(server);
+    BlockingQuery blocking = request.blocking();
+    Connection connection = null;
+    try {
+      HttpProxy proxy =
+          server.unix()
+              ? null
+              : new ProxySettings(config.environment())
+                  .select(server.tls(), server.hostPort())
+                  .orElse(null);
+      connection =
+          Connection.open(
+              config,
+              server,
+              named ? config.tlsServerName() : server.host(),
+              proxy,
+              timeout == null || blocking == null ? timeout : timeout.plus(blocking.longest()));
+      if (toAgent && path.startsWith("/v1/agent/")) {
+        describeWay(connection.tcpSocket(), server, proxy != null);
+      }
+      write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection);
+      return ResponseReader.read(connection, request);
+    } catch (IOException e) {
+      close(connection);
+      NetError error = NetError.of(e, server);
+      String message = describe() + ": " + error.text();
+      throw client.failed(
+          path,
+          new ClientError(
+              message,
+              RequestFailure.NO_RESPONSE,
+              FailureKind.NO_RESPONSE,
+              error.fault(),
+              error.text(),
+              Duration.ZERO));
+    }
+  }
+
+  private void describeWay(@Nullable Socket socket, AgentAddress server, boolean isProxied) {
+    if (socket != null) {
+      headers.put("X-Consul-Connection", List.of(ConnectionEnds.of(socket, server, isProxied)));
+    }
+    if (node != null) {
+      String unnamed = socket == null ? "unix" : "direct";
+      headers.put(
+          "X-Consul-Agent",
+          List.of(node.isEmpty() ? unnamed : "node=" + PercentEncoding.query(node)));
+    }
+  }
+
+  private void recordUse(Response response) {
+    List<String> params = request.params();
+    usage.add(params, response);
+    if (!method.equals("GET")) {
+      usage.addWrite();
+    } else if (!PREPARATIONS.contains(path)) {
+      usage.addRead(response);
+      if (response.status() == 404 && (params.contains("recurse=") || params.contains("keys="))) {
+        response.recordEmpty();
+      }
+    }
+  }
+
+  /// `Get "http://127.0.0.1:8500/v1/kv/foo"`.
+  private String describe() {
+    return method.charAt(0)
+        + lowerCase(method.substring(1))
+        + " \""
+        + target.scheme()
+        + "://"
+        + target.authority()
+        + target.prefix()
+        + request.pathAndQuery()
+        + "\"";
+  }
+
+  private static String lowerCase(String word) {
+    StringBuilder lower = new StringBuilder(word.length());
+    for (int i = 0; i < word.length(); i++) {
+      lower.append((char) (word.charAt(i) | 0x20));
+    }
+    return lower.toString();
+  }
+
+  /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
+  private void write(Redirect to, @Nullable HttpProxy forwarder, Connection connection)
+      throws IOException {
+    AgentAddress server = to.server();
+    StringBuilder head = new StringBuilder(256);
+    head.append(method).append(forwarder == null ? " " : " http://" + server.authority());
+    head.append(to.location()).append(" HTTP/1.1\r\n");
+    for (Map.Entry<String, List<String>> header : headersFor(server).entrySet()) {
+      for (String value : header.getValue()) {
+        head.append(header.getKey()).append(": ").append(value).append("\r\n");
+      }
+    }
+    if (forwarder != null) {
+      head.append(forwarder.authorizationLine());
+    }
+    if (stream != null || body != null || !method.equals("GET")) {
+      long length = stream != null ? stream.length() : body == null ? 0 : body.length;
+      head.append("Content-Length: ").append(length).append("\r\n");
+    }
+    head.append("\r\n");
+    byte[] headBytes = head.toString().getBytes(StandardCharsets.UTF_8);
+    if (body != null && body.length < COPY_BYTES) {
+      byte[] both = new byte[headBytes.length + body.length];
+      System.arraycopy(headBytes, 0, both, 0, headBytes.length);
+      System.arraycopy(body, 0, both, headBytes.length, body.length);
+      connection.out().write(both);
+      return;
+    }
+    connection.out().write(headBytes);
+    if (stream != null) {
+      writeBody(stream.bytes().get(), connection);
+    } else if (body != null) {
+      writeBody(new ByteArrayInputStream(body), connection);
+    }
+  }
+
+  /// Another host than the target receives no credentials, and its own name.
+  private Map<String, List<String>> headersFor(AgentAddress server) {
+    boolean isTarget = target.isSameHost(server);
+    Map<String, List<String>> all = new LinkedHashMap<>();
+    all.put("Host", List.of(server.unix() ? "localhost" : server.authority()));
+    all.put("User-Agent", List.of("consul-kv"));
+    all.put("Connection", List.of("close"));
+    if (isTarget) {
+      putCredentials(all);
+    }
+    for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+      if (isTarget || !header.getKey().matches("(?i)Host|Authorization|Cookie2?|X-Consul-Token")) {
+        all.put(header.getKey(), header.getValue());
+      }
+    }
+    return all;
+  }
+
+  private void putCredentials(Map<String, List<String>> all) {
+    if (!secret.isEmpty()) {
+      all.put("X-Consul-Token", List.of(secret));
+    }
+    if (!target.userInfo().isEmpty()) {
+      all.put("Authorization", List.of(UserInfo.basicAuthorization(target.userInfo())));
+    } else if (!config.basicAuth().isEmpty()) {
+      all.put("Authorization", List.of("Basic " + base64(config.basicAuth())));
+    }
+  }
+
+  /// The agent may refuse a large body and close the connection before it has read everything. Its
+  /// response is still valid.
+  private static void writeBody(InputStream source, Connection connection) throws IOException {
+    byte[] part = new byte[COPY_BYTES];
+    int length = source.read(part);
+    while (length >= 0 && connection.send(part, length)) {
+      length = source.read(part);
+    }
+  }
+
+  private static String base64(String text) {
+    return java.util.Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void close(@Nullable Connection connection) {
+    if (connection != null) {
+      connection.close();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package org.consulkv.cli.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+
+/// Reads the head of an HTTP/1 response, and finds the end of its body.
+final class ResponseReader {
+  private static final int MAX_HEADERS = 256;
+
+  private ResponseReader() {}
+
+  static Response read(Connection connection, Request request) throws IOException {
+    LineReader in = new LineReader(connection);
+    int status = 100;
+    List<String> headers = new ArrayList<>();
+    while (status < 200) {
+      status = status(in.line());
+      headers.clear();
+      for (String line = in.line(); !line.isEmpty(); line = in.line()) {
+        headers.add(line);
+        if (headers.size() > MAX_HEADERS) {
+          throw new IOException("malformed HTTP response: too many headers");
+        }
+      }
+    }
+    return new Response(request, connection, status, headers, body(status, headers, in));
+  }
+
+  private static int status(String line) throws IOException {
+    int space = line.indexOf(' ');
+    if (!line.startsWith("HTTP/1.") || line.length() < space + 4) {
+      throw new IOException("malformed HTTP response \"" + line + "\"");
+    }
+    int status = 0;
+    for (int i = space + 1; i < space + 4; i++) {
+      status = status * 10 + (line.charAt(i) - '0');
+    }
+    return status;
+  }
+
+  private static InputStream body(int status, List<String> headers, LineReader in)
+      throws IOException {
+    if (Response.header(headers, "Transfer-Encoding").equals("chunked")) {
+      return Body.chunked(in);
+    }
+    String length = Response.header(headers, "Content-Length");
+    if (!length.isEmpty()) {
+      return Body.sized(in, contentLength(length));
+    }
+    return status == 204 || status == 304 ? Body.sized(in, 0) : Body.untilEnd(in);
+  }
+
+  private static long contentLength(String header) throws IOException {
+    long length = -1;
+    try {
+      length = Long.parseLong(header);
+    } catch (NumberFormatException e) {
+      // Reported like a negative number.
+    }
+    if (length < 0) {
+      throw new IOException("malformed HTTP response: bad Content-Length \"" + header + '"');
+    }
+    return length;
+  }
+}

@@ -1,0 +1,89 @@
+package org.consulkv.client;
+
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpHeaders;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.http.Transport;
+
+/// The transport of the Java client, on `java.net.http`. Its errors have a [ConsulException] as
+/// their cause, which [ConsulException#of] returns at the edge of the public API.
+record JdkTransport(Agents agents, Duration timeout) implements Transport {
+  JdkTransport(Agents agents) {
+    this(agents, agents.timeout());
+  }
+
+  @Override
+  public Response send(Request request) {
+    try {
+      Agents.Response response = exchange(request);
+      return new Response(
+          request,
+          Response.Source.NONE,
+          response.status(),
+          lines(response.raw().headers()),
+          new ByteArrayInputStream(response.raw().body()));
+    } catch (ConsulException e) {
+      throw e.toClientError();
+    }
+  }
+
+  private Agents.Response exchange(Request request) {
+    Map<String, String> headers = new HashMap<>();
+    request.headers().forEach((name, values) -> headers.put(name, values.get(0)));
+    Agents through = headers.isEmpty() ? agents : agents.withHeaders(headers);
+    String target = request.pathAndQuery(null);
+    BlockingQuery query = request.blocking();
+    if (query != null) {
+      return through.await(
+          target,
+          Long.parseUnsignedLong(query.cursor()),
+          query.maxWait(),
+          query.longest().plus(timeout),
+          Objects.requireNonNullElse(request.refusalWait(), timeout));
+    }
+    byte[] body = Objects.requireNonNullElse(request.body(), Agents.NO_BODY);
+    return request.method().equals("GET")
+        ? through.sendRepeatable("GET", target, body, timeout)
+        : through.send(request.method(), target, body, timeout);
+  }
+
+  static List<String> lines(HttpHeaders headers) {
+    List<String> lines = new ArrayList<>();
+    headers.map().forEach((name, values) -> values.forEach(it -> lines.add(name + ": " + it)));
+    return lines;
+  }
+
+  @Override
+  public ClientError unexpected(Response response, ClientError error) {
+    String call = response.request().method() + " " + response.request().path();
+    return error.causedBy(
+        new ConsulException(
+            error.status(), call, error.reason(), response.header("X-Consul-Error-Kind")));
+  }
+
+  @Override
+  public ClientClock clock() {
+    return SystemClock.INSTANCE;
+  }
+
+  @Override
+  public String token() {
+    return agents.credentials().token();
+  }
+
+  @Override
+  public JdkTransport withTimeout(Duration limit) {
+    return new JdkTransport(agents, limit);
+  }
+}

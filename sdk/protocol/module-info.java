@@ -1,0 +1,11 @@
+/** Internal to the client of consul-kv. */
+module org.consulkv.protocol {
+  exports org.consulkv.protocol.http to
+      org.consulkv.client;
+  exports org.consulkv.protocol.json to
+      org.consulkv.client;
+  exports org.consulkv.protocol.retry to
+      org.consulkv.client;
+
+  requires static org.jspecify;
+}

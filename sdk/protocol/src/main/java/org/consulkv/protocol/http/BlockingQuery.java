@@ -1,0 +1,36 @@
+package org.consulkv.protocol.http;
+
+import java.time.Duration;
+import java.util.List;
+
+/// What makes a read wait for a change. No other class of a client names these parameters.
+///
+/// @param name `index`, or `hash` for the data of an agent itself
+/// @param cursor the index or the hash of the last response
+/// @param maxWait after this time the agent answers without a change
+public record BlockingQuery(String name, String cursor, Duration maxWait) {
+  /// @param index unsigned
+  public static BlockingQuery afterIndex(long index, Duration wait) {
+    return new BlockingQuery("index", Long.toUnsignedString(index), wait);
+  }
+
+  public static BlockingQuery afterHash(String hash, Duration wait) {
+    return new BlockingQuery("hash", hash, wait);
+  }
+
+  public BlockingQuery waiting(Duration other) {
+    return new BlockingQuery(name, cursor, other);
+  }
+
+  /// How long a healthy agent may hold the request: it adds up to a sixteenth to the wait.
+  public Duration longest() {
+    return maxWait.plusNanos(maxWait.toNanos() / 16);
+  }
+
+  /// Each as `name=value`. The wait is rounded up, because the API reads zero as "not set".
+  public List<String> parameters() {
+    return List.of(
+        name + "=" + PercentEncoding.query(cursor),
+        "wait=" + Math.max(1, maxWait.plusNanos(999_999).toMillis()) + "ms");
+  }
+}

@@ -1,0 +1,176 @@
+package org.consulkv.protocol.http;
+
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.consulkv.protocol.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
+
+/// An HTTP request that a [Transport] has created. It may be sent again.
+///
+/// Threading: confined to one thread.
+public final class Request {
+  private final Transport transport;
+  private final String method;
+  private final String path;
+  private final List<String> params = new ArrayList<>(4);
+  private final Map<String, List<String>> headers = new LinkedHashMap<>();
+  private byte @Nullable [] body;
+  private @Nullable Upload upload;
+  private @Nullable Duration refusalWait;
+  private @Nullable BlockingQuery blocking;
+
+  /// A body that is read while it is sent, and again if the request is repeated.
+  public record Upload(Supplier<InputStream> bytes, long length) {}
+
+  public Request(Transport transport, String method, String path) {
+    this.transport = transport;
+    this.method = method;
+    this.path = path;
+  }
+
+  /// Adds a query parameter. Parameters are sent in the order of their names.
+  public Request param(String name, String value) {
+    params.add(PercentEncoding.query(name) + "=" + PercentEncoding.query(value));
+    return this;
+  }
+
+  /// Adds a query parameter if the condition holds.
+  public void paramIf(boolean condition, String name, String value) {
+    if (condition) {
+      param(name, value);
+    }
+  }
+
+  /// Adds a query parameter unless its value is empty.
+  public void paramIfGiven(String name, String value) {
+    paramIf(!value.isEmpty(), name, value);
+  }
+
+  public Request header(String name, String value) {
+    headers.put(name, List.of(value));
+    return this;
+  }
+
+  /// Sets a header of the user, in place of an earlier one and of the one that the transport would
+  /// send. Its name is sent in the usual case. Has no effect without values, or on the headers that
+  /// frame the body.
+  public Request configuredHeader(String name, List<String> values) {
+    String usual = inUsualCase(name);
+    if (!values.isEmpty()
+        && !usual.equals("Content-Length")
+        && !usual.equals("Transfer-Encoding")) {
+      headers.put(usual, usual.equals("Host") ? List.of(values.get(0)) : List.copyOf(values));
+    }
+    return this;
+  }
+
+  /// `content-TYPE` becomes `Content-Type`.
+  private static String inUsualCase(String name) {
+    char[] letters = name.toLowerCase(Locale.ROOT).toCharArray();
+    for (int i = 0; i < letters.length; i++) {
+      if (i == 0 || letters[i - 1] == '-') {
+        letters[i] = Character.toUpperCase(letters[i]);
+      }
+    }
+    return new String(letters);
+  }
+
+  public Request body(byte[] bytes) {
+    body = bytes;
+    return this;
+  }
+
+  /// Sets the body to a value that [JsonWriter] accepts.
+  public Request jsonBody(Object json) {
+    return body(JsonWriter.compact(json).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Sets an [Upload].
+  public Request body(Supplier<InputStream> bytes, long length) {
+    upload = new Upload(bytes, length);
+    return this;
+  }
+
+  /// Makes this read wait for a change.
+  public Request blocking(BlockingQuery query) {
+    blocking = query;
+    return this;
+  }
+
+  /// Sets how long refusals by a rate limit or an overload are waited out.
+  public Request waitingAtMost(Duration limit) {
+    refusalWait = limit;
+    return this;
+  }
+
+  /// See [Transport#send].
+  public Response send() {
+    return transport.send(this);
+  }
+
+  /// Sends the request. Throws [ClientError] unless the status is 200.
+  public Response sendOk() {
+    Response response = send();
+    response.expect(200);
+    return response;
+  }
+
+  public Transport transport() {
+    return transport;
+  }
+
+  public String method() {
+    return method;
+  }
+
+  public String path() {
+    return path;
+  }
+
+  /// Each as `name=value`, encoded; without those of a blocking query.
+  public List<String> params() {
+    return params;
+  }
+
+  public Map<String, List<String>> headers() {
+    return headers;
+  }
+
+  public byte @Nullable [] body() {
+    return body;
+  }
+
+  public @Nullable Upload upload() {
+    return upload;
+  }
+
+  /// Null for the default of the transport.
+  public @Nullable Duration refusalWait() {
+    return refusalWait;
+  }
+
+  public @Nullable BlockingQuery blocking() {
+    return blocking;
+  }
+
+  public String pathAndQuery() {
+    return pathAndQuery(blocking);
+  }
+
+  /// For a transport that shortens the wait, or repeats the read without one.
+  public String pathAndQuery(@Nullable BlockingQuery query) {
+    List<String> all = new ArrayList<>(params);
+    if (query != null) {
+      all.addAll(query.parameters());
+    }
+    all.sort(null);
+    return all.isEmpty() ? path : path + "?" + String.join("&", all);
+  }
+}

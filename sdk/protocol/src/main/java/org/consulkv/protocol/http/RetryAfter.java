@@ -1,0 +1,54 @@
+package org.consulkv.protocol.http;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+
+/// Recognizes the refusals of a rate limit or an overload, and reads the pause that they ask for.
+public final class RetryAfter {
+  /// Consul sends no `Retry-After`.
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
+
+  /// Longer than any request waits.
+  private static final Duration MAX_PAUSE = Duration.ofHours(1);
+
+  /// The routes for health also use status 429 for their result, but without `Retry-After`.
+  private static final String HEALTH = "/v1/(agent/health/.*|operator/autopilot/(health|state))";
+
+  private RetryAfter() {}
+
+  /// Returns the least pause after a refusal, and zero for any other response.
+  public static Duration of(Response response) {
+    if (response.status() != 429 && response.status() != 503) {
+      return Duration.ZERO;
+    }
+    String header = response.header("Retry-After");
+    boolean isRefusal =
+        response.status() == 429
+            ? !header.isEmpty() || !response.request().path().matches(HEALTH)
+            : !header.isEmpty() && response.header(FailureKind.HEADER).equals("overloaded");
+    return isRefusal ? parse(header) : Duration.ZERO;
+  }
+
+  /// The header has seconds or a date.
+  private static Duration parse(String text) {
+    long seconds;
+    try {
+      seconds =
+          text.matches("\\d{1,18}")
+              ? Long.parseLong(text)
+              : Instant.now()
+                      .until(
+                          ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME),
+                          ChronoUnit.SECONDS)
+                  + 1;
+    } catch (DateTimeParseException e) {
+      seconds = 0;
+    }
+    return Duration.ofSeconds(
+        Math.max(MIN_PAUSE.toSeconds(), Math.min(seconds, MAX_PAUSE.toSeconds())));
+  }
+}

@@ -1,0 +1,58 @@
+package org.consulkv.protocol.http;
+
+import java.time.Duration;
+
+/// Carries requests to an agent. The command line has one on sockets, the Java client one on
+/// `java.net.http`, and the simulator one in virtual time. All protocols are written against it.
+///
+/// Threading: thread-safe; calls block.
+public interface Transport {
+  /// Sends a request, and returns when the status and the headers of its response have arrived. It
+  /// accepts any status. Before that, it may wait out refusals, and try other agents.
+  ///
+  /// @throws ClientError if there is no response
+  Response send(Request request);
+
+  ClientClock clock();
+
+  /// The current secret of the token; empty for none.
+  String token();
+
+  /// Returns a transport whose requests fail if they take longer, including the whole response. The
+  /// wait of a blocking query comes on top.
+  Transport withTimeout(Duration limit);
+
+  /// Returns a transport for lookups that only improve a message.
+  default Transport forHints() {
+    return withTimeout(Duration.ofSeconds(2));
+  }
+
+  /// Returns the error to throw for a response that its caller did not expect.
+  default ClientError unexpected(Response response, ClientError error) {
+    return error;
+  }
+
+  /// Learns that a response has no results.
+  default void recordEmpty(Response response) {}
+
+  /// @param path percent-encoded, starting with `/v1`
+  default Request request(String method, String path) {
+    return new Request(this, method, path);
+  }
+
+  default Request get(String path) {
+    return request("GET", path);
+  }
+
+  default Request put(String path) {
+    return request("PUT", path);
+  }
+
+  default Request post(String path) {
+    return request("POST", path);
+  }
+
+  default Request delete(String path) {
+    return request("DELETE", path);
+  }
+}

@@ -1,0 +1,47 @@
+package org.consulkv.simulator.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.simulator.machine.SimulatedProcess;
+
+/// The virtual time and the coroutines of a process.
+public record SimulatedClock(SimulatedProcess process) implements ClientClock {
+  private static final long STEPS = 1L << 40;
+
+  @Override
+  public long nanos() {
+    return process.nanos();
+  }
+
+  @Override
+  public Instant now() {
+    return process.now();
+  }
+
+  @Override
+  public double random() {
+    return (double) process.random().below(STEPS) / STEPS;
+  }
+
+  @Override
+  public boolean await(CompletableFuture<?> event, Duration limit) throws InterruptedException {
+    var ended = new CompletableFuture<Boolean>();
+    AsyncErrors.whenDone(event, (_, _) -> ended.complete(true));
+    try {
+      return process
+          .completeOnTimeout(ended, false, limit.isNegative() ? Duration.ZERO : limit)
+          .get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a wait cannot fail", e);
+    }
+  }
+
+  @Override
+  public Thread start(String name, Runnable task) {
+    return process.start(task);
+  }
+}
