@@ -8,4 +8,6 @@ module org.consulkv.protocol {
       org.consulkv.client;
 
   requires static org.jspecify;
+
+  exports org.consulkv.protocol.watch;
 }
