@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +34,8 @@ import java.util.stream.Collectors;
 import org.consulkv.client.Connections.Lane;
 import org.consulkv.client.Connections.Lease;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.RetryBudget;
 
 /// Sends requests to the agents. Its variants, such as [#firstAgent], share its connections and are
 /// closed with it.
@@ -76,7 +77,7 @@ final class Agents implements AutoCloseable {
 
   private final HostNames hosts;
   private final Set<Runnable> cancellations;
-  private final CountDownLatch closed;
+  private final ClosingClock clock;
 
   /// The client was closed before or during a call.
   static final class ClosedException extends IllegalStateException {
@@ -93,15 +94,15 @@ final class Agents implements AutoCloseable {
       HttpClients http,
       HostNames hosts,
       Consumer<RuntimeException> onWarning) {
-    this.closed = new CountDownLatch(1);
+    this.clock = new ClosingClock();
     this.failover =
         new Failover(
             addresses.stream()
                 .map(address -> address.toString().replaceFirst("/$", ""))
                 .distinct()
                 .toList(),
-            closed,
-            new RetryBudget(System::nanoTime));
+            clock,
+            new RetryBudget(clock::nanos, 10, 2));
     this.extension = "";
     this.credentials = credentials;
     this.scope = scope;
@@ -138,7 +139,7 @@ final class Agents implements AutoCloseable {
     this.http = base.http;
     this.connections = base.connections;
     this.cancellations = base.cancellations;
-    this.closed = base.closed;
+    this.clock = base.clock;
   }
 
   /// A response with a status below 500. The methods that read its body throw if it is an error.
@@ -242,6 +243,14 @@ final class Agents implements AutoCloseable {
 
   Duration timeout() {
     return timeout;
+  }
+
+  ClientClock clock() {
+    return clock;
+  }
+
+  RetryBudget retryBudget() {
+    return failover.budget();
   }
 
   Credentials credentials() {
@@ -372,9 +381,7 @@ final class Agents implements AutoCloseable {
   /// Waits for a time, and throws if the client is closed or the thread is interrupted.
   void pause(Duration time) {
     try {
-      if (closed.await(TimeUnit.NANOSECONDS.convert(time), TimeUnit.NANOSECONDS)) {
-        throw new ClosedException();
-      }
+      clock.pause(time);
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the pause before a retry", e);
     }
@@ -505,7 +512,7 @@ final class Agents implements AutoCloseable {
 
   /// Returns a lease for a short request.
   Lease borrow(String address, Duration limit) {
-    requireOpen();
+    clock.requireOpen();
     return connections(address).borrow(lane, limit);
   }
 
@@ -517,7 +524,7 @@ final class Agents implements AutoCloseable {
 
   /// Returns a lease for a presence request to the current agent; empty if there is none.
   Optional<Lease> holdForPresence() {
-    requireOpen();
+    clock.requireOpen();
     String address = address();
     return connections(address).holdForPresence(probe(address));
   }
@@ -573,7 +580,7 @@ final class Agents implements AutoCloseable {
       Duration limit,
       long startNanos,
       boolean isRevocable) {
-    requireOpen();
+    clock.requireOpen();
     if (Thread.currentThread().isInterrupted()) {
       throw ConsulException.interrupted(describe(request), new InterruptedException());
     }
@@ -585,7 +592,7 @@ final class Agents implements AutoCloseable {
       lease.allowRevocation(cancel);
     }
     try {
-      requireOpen();
+      clock.requireOpen();
       return response.get(
           TimeUnit.NANOSECONDS.convert(rest(limit, startNanos)), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
@@ -594,7 +601,7 @@ final class Agents implements AutoCloseable {
       throw new ConsulException(
           Kind.TIMEOUT, describe(request) + " timed out after " + format(limit), e);
     } catch (ExecutionException | CancellationException e) {
-      requireOpen();
+      clock.requireOpen();
       Throwable cause = e.getCause();
       URI address = hosts.origin(request.uri());
       throw cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
@@ -622,15 +629,9 @@ final class Agents implements AutoCloseable {
     }
   }
 
-  private void requireOpen() {
-    if (closed.getCount() == 0) {
-      throw new ClosedException();
-    }
-  }
-
   @Override
   public void close() {
-    closed.countDown();
+    clock.close();
     cancellations.forEach(Runnable::run);
     connections.values().forEach(Connections::close);
     http.close();

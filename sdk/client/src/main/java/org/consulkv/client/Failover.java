@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.RetryBudget;
 
 /// Selects the agent for a call: the same one until it fails, and then the next in the list.
 ///
@@ -34,7 +35,7 @@ final class Failover {
   private static final Duration MIN_ATTEMPT = Duration.ofMillis(200);
 
   private final List<String> addresses;
-  private final CountDownLatch closed;
+  private final ClientClock clock;
   private final RetryBudget budget;
   private final boolean isVital;
   private final AtomicInteger current;
@@ -42,10 +43,10 @@ final class Failover {
   /// The addresses of the agents whose last call has failed.
   private final Set<String> failing;
 
-  /// @param closed ends a pause when the client is closed
-  Failover(List<String> addresses, CountDownLatch closed, RetryBudget budget) {
+  /// @param clock ends a pause when the client is closed
+  Failover(List<String> addresses, ClientClock clock, RetryBudget budget) {
     this.addresses = List.copyOf(addresses);
-    this.closed = closed;
+    this.clock = clock;
     this.budget = budget;
     isVital = false;
     current = new AtomicInteger();
@@ -56,7 +57,7 @@ final class Failover {
     this.addresses = List.copyOf(addresses);
     this.current = current;
     this.isVital = isVital;
-    closed = base.closed;
+    clock = base.clock;
     budget = base.budget;
     failing = base.failing;
   }
@@ -81,6 +82,10 @@ final class Failover {
     if (!isVital) {
       budget.refund();
     }
+  }
+
+  RetryBudget budget() {
+    return isVital ? RetryBudget.UNLIMITED : budget;
   }
 
   List<String> addresses() {
@@ -181,7 +186,7 @@ final class Failover {
   private boolean paused(Duration pause, Duration remaining) {
     try {
       return pause.plus(MIN_ATTEMPT).compareTo(remaining) <= 0
-          && !closed.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+          && !clock.await(new CompletableFuture<>(), pause);
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the pause before a retry", e);
     }

@@ -13,7 +13,7 @@ import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
-import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.http.RetryBudget;
 import org.consulkv.protocol.http.Transport;
 
 /// The transport of the Java client, on `java.net.http`. Its errors have a [ConsulException] as
@@ -74,7 +74,12 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
 
   @Override
   public ClientClock clock() {
-    return SystemClock.INSTANCE;
+    return agents.clock();
+  }
+
+  @Override
+  public RetryBudget retryBudget() {
+    return agents.retryBudget();
   }
 
   @Override

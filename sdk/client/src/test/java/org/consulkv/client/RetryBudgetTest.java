@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.consulkv.protocol.http.RetryBudget;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,9 +22,9 @@ class RetryBudgetTest {
   private static final Duration PATIENT = Duration.ofMinutes(1);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final RetryBudget budget = new RetryBudget(nanos::get);
+  private final RetryBudget budget = new RetryBudget(nanos::get, 10, 2);
   private final Failover failover =
-      new Failover(List.of("a", "b", "c"), new CountDownLatch(1), budget);
+      new Failover(List.of("a", "b", "c"), new ClosingClock(), budget);
   private final AtomicInteger requests = new AtomicInteger();
 
   @Test

@@ -15,6 +15,11 @@ public interface Transport {
 
   ClientClock clock();
 
+  /// Pays for the retries that the protocols add to those of [#send].
+  default RetryBudget retryBudget() {
+    return RetryBudget.UNLIMITED;
+  }
+
   /// The current secret of the token; empty for none.
   String token();
 

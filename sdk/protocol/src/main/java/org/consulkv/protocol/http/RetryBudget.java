@@ -1,4 +1,4 @@
-package org.consulkv.client;
+package org.consulkv.protocol.http;
 
 import java.util.function.LongSupplier;
 
@@ -8,35 +8,42 @@ import java.util.function.LongSupplier;
 /// quickly when the servers recover.
 ///
 /// Threading: guarded by `this`.
-final class RetryBudget {
+public final class RetryBudget {
+  /// For calls that keep something alive or give it up.
+  public static final RetryBudget UNLIMITED = new RetryBudget(() -> 0, 0, 0);
+
   private static final double PER_CALL = 0.2;
-
-  /// Time adds nothing above this balance.
-  private static final double RESERVE = 10;
-
-  private static final double RESERVE_PER_SECOND = 2;
 
   /// Only recent calls count: a long quiet time must not pay for a storm.
   private static final double MAX_BALANCE = 100;
 
   private final LongSupplier clockNanos;
-  private double balance = RESERVE;
+  private final double reserve;
+  private final double reservePerSecond;
+  private double balance;
   private long refilledNanos;
 
-  RetryBudget(LongSupplier clockNanos) {
+  /// @param reserve time adds nothing above this balance
+  public RetryBudget(LongSupplier clockNanos, double reserve, double reservePerSecond) {
     this.clockNanos = clockNanos;
+    this.reserve = reserve;
+    this.reservePerSecond = reservePerSecond;
+    balance = reserve;
     refilledNanos = clockNanos.getAsLong();
   }
 
-  synchronized void countCall() {
+  public synchronized void countCall() {
     balance = Math.min(MAX_BALANCE, balance + PER_CALL);
   }
 
   /// Takes one retry, or returns false if there is none.
-  synchronized boolean tryTake() {
+  public synchronized boolean tryTake() {
+    if (this == UNLIMITED) {
+      return true;
+    }
     long nowNanos = clockNanos.getAsLong();
-    double refilled = balance + RESERVE_PER_SECOND * (nowNanos - refilledNanos) / 1e9;
-    balance = Math.max(balance, Math.min(RESERVE, refilled));
+    double refilled = balance + reservePerSecond * (nowNanos - refilledNanos) / 1e9;
+    balance = Math.max(balance, Math.min(reserve, refilled));
     refilledNanos = nowNanos;
     if (balance < 1) {
       return false;
@@ -46,7 +53,7 @@ final class RetryBudget {
   }
 
   /// Returns a retry that has succeeded.
-  synchronized void refund() {
+  public synchronized void refund() {
     balance = Math.min(MAX_BALANCE, balance + 1);
   }
 }
