@@ -13,23 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.consulkv.alert.AlertWatch;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.Pipes;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.alert.SharedWatch;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.client.Token;
-import org.consulkv.cli.watch.ActivityWatcher;
-import org.consulkv.cli.watch.ChangeWatcher;
-import org.consulkv.cli.watch.HttpHandler;
-import org.consulkv.cli.watch.ScriptHandler;
-import org.consulkv.cli.watch.WatchQuery;
-import org.consulkv.cli.watch.WatchSpec;
-import org.consulkv.cli.watch.Watcher;
-import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.api.WatchConfig;
@@ -43,6 +35,14 @@ import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
 import org.consulkv.runtime.diagnostics.WatchProbe;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.watch.ActivityWatcher;
+import org.consulkv.watch.ChangeWatcher;
+import org.consulkv.watch.HttpHandler;
+import org.consulkv.watch.ScriptHandler;
+import org.consulkv.watch.WatchQuery;
+import org.consulkv.watch.WatchSpec;
+import org.consulkv.watch.Watcher;
+import org.consulkv.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,7 @@ final class AgentWatches implements AutoCloseable {
   private List<WatchProbe.Watch> describe() {
     List<WatchProbe.Watch> all = new ArrayList<>();
     for (RunningSharedWatch watch : sharedWatches) {
-      SharedWatch.Status status = watch.status();
+      AlertWatch.Status status = watch.status();
       var delivery =
           new AlertDelivery(
               status.sender(),
@@ -100,7 +100,7 @@ final class AgentWatches implements AutoCloseable {
 
   private void measure(Metrics.GaugeValues gauges) {
     for (RunningSharedWatch watch : sharedWatches) {
-      SharedWatch.Status status = watch.status();
+      AlertWatch.Status status = watch.status();
       String name = watch.config.sharing().name();
       gauges.add(GaugeMetric.WATCH_SENDER, status.isSender() ? 1 : 0, name);
       gauges.add(GaugeMetric.WATCH_LAG, (double) status.lag(watch.now()).toSeconds(), name);
@@ -376,10 +376,8 @@ final class AgentWatches implements AutoCloseable {
               .within(watch.isShared() ? SHARED_SCRIPT_TIMEOUT : Duration.ZERO);
       case Handler.Http http ->
           new HttpHandler(
-              http.path(),
-              http.method(),
+              Client.requestsTo(http.path(), http.method(), !http.tlsSkipVerify()),
               http.headers(),
-              !http.tlsSkipVerify(),
               http.timeout(),
               errors);
     };

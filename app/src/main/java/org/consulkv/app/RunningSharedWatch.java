@@ -14,29 +14,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.alert.AgentApi;
+import org.consulkv.alert.AlertWatch;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.cli.activity.ActivityQuery;
-import org.consulkv.cli.activity.ActivityText;
-import org.consulkv.cli.alert.AgentApi;
-import org.consulkv.cli.alert.SharedWatch;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.watch.ActivityWatcher;
-import org.consulkv.cli.watch.HttpHandler;
-import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.consulkv.config.api.WatchConfig;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.RetryDelay;
 import org.consulkv.runtime.RunningAgent;
+import org.consulkv.watch.ActivityQuery;
+import org.consulkv.watch.ActivityText;
+import org.consulkv.watch.ActivityWatcher;
+import org.consulkv.watch.HttpHandler;
+import org.consulkv.watch.Watcher.WatchHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a [SharedWatch] in an agent: its threads, its handler and its heartbeat.
+/// Runs a [AlertWatch] in an agent: its threads, its handler and its heartbeat.
 ///
 /// Threading: thread-safe.
-final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
+final class RunningSharedWatch implements AlertWatch.Host, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -47,7 +47,7 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
   final String token;
   private final RunningAgent agent;
   private final Function<Consumer<String>, WatchHandler> handlers;
-  private final SharedWatch watch;
+  private final AlertWatch watch;
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isSendingHeartbeat = new AtomicBoolean();
 
@@ -80,8 +80,8 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
             .map(it -> it.resolve("watches").resolve(name + "." + config.datacenter()));
     hasSeenPosition = marker.filter(Files::exists).isPresent();
     watch =
-        new SharedWatch(
-            new SharedWatch.Settings(
+        new AlertWatch(
+            new AlertWatch.Settings(
                 name, agent.config().node().name(), query, config.sharing().heartbeatInterval()),
             AgentApi.of(client),
             this);
@@ -92,7 +92,7 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
     watch.run();
   }
 
-  SharedWatch.Status status() {
+  AlertWatch.Status status() {
     return watch.status();
   }
 
@@ -113,7 +113,7 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
 
   /// A loop that fails unexpectedly starts again, because its end would go unnoticed.
   @Override
-  public void spawn(SharedWatch.Loop loop) {
+  public void spawn(AlertWatch.Loop loop) {
     threads.add(
         Thread.ofVirtual()
             .name("shared-watch")
@@ -156,7 +156,10 @@ final class RunningSharedWatch implements SharedWatch.Host, AutoCloseable {
         .filter(url -> !url.isEmpty())
         .map(url ->
             new HttpHandler(
-                url, "POST", Map.of(), verifies, HEARTBEAT_TIMEOUT, this::heartbeatFailed));
+                Client.requestsTo(url, "POST", verifies),
+                Map.of(),
+                HEARTBEAT_TIMEOUT,
+                this::heartbeatFailed));
   }
 
   private void heartbeatFailed(String error) {

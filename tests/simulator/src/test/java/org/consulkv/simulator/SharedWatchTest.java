@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.consulkv.alert.AlertWatch;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.cli.alert.SharedWatch;
 import org.consulkv.simulator.cluster.ClusterSettings;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.http.Request;
@@ -142,7 +142,7 @@ class SharedWatchTest {
 
           assertThat(alerts.receiver.takeHeartbeats()).isEmpty();
           for (Node server : alerts.operator.cluster().servers()) {
-            SharedWatch.Status status = alerts.receiver.statusAt(server);
+            AlertWatch.Status status = alerts.receiver.statusAt(server);
             assertThat(status.isFailing()).isTrue();
             assertThat(status.lastError()).endsWith("connection refused");
             assertThat(status.lag(alerts.operator.process().now())).isGreaterThan(ofSeconds(55));

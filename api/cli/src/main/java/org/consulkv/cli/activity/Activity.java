@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -18,10 +17,14 @@ import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityQuery;
+import org.consulkv.watch.ActivityText;
 
 /// `consul activity`.
 public final class Activity extends ClientCommand {
@@ -151,7 +154,7 @@ public final class Activity extends ClientCommand {
               + " rows are shown. For earlier ones, raise -limit, or use -until="
               + page.rows().getFirst().text("Time"));
     }
-    if (page.rows().isEmpty() && filter.text().contains(KeyChanges.KIND)) {
+    if (page.rows().isEmpty() && filter.text().contains(ActivityText.KEY_CHANGE)) {
       terminal.hint("-filter leaves out the changes of keys. Select these with -key=PREFIX.");
     }
     noteHiddenResults(client, terminal);

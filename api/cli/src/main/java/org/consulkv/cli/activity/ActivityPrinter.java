@@ -11,6 +11,8 @@ import java.util.Locale;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityText;
 
 /// Prints rows as lines of a local time and a sentence. Times have a date from the first one on
 /// that is not of today.
@@ -72,8 +74,8 @@ final class ActivityPrinter {
 
   private static boolean isSameWrite(JsonObject one, JsonObject other) {
     return one.number("Index") == other.number("Index")
-        && one.text("Kind").equals(KeyChanges.KIND)
-        && other.text("Kind").equals(KeyChanges.KIND);
+        && one.text("Kind").equals(ActivityText.KEY_CHANGE)
+        && other.text("Kind").equals(ActivityText.KEY_CHANGE);
   }
 
   private void print(JsonObject row) {

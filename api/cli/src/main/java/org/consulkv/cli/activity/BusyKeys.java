@@ -9,15 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityText;
 
 /// Replaces the changes of a key that is written all the time, such as a counter, by one row. They
 /// would hide everything else.
 ///
 /// Threading: confined to one thread.
 final class BusyKeys {
-  /// The `Kind` of that row.
-  static final String KIND = "busy";
-
   private static final int MAX_CHANGES = 10;
   private static final int MAX_KEYS = 10_000;
 
@@ -47,13 +46,15 @@ final class BusyKeys {
       if (!isChange(row) || counts.getOrDefault(key, 0) <= MAX_CHANGES) {
         kept.add(row);
       } else if (reported.add(key)) {
-        kept.add(ActivityPage.row(KIND, row.number("Index"), row.text("Time")).put("Key", key));
+        kept.add(
+            ActivityPage.row(ActivityText.BUSY_KEY, row.number("Index"), row.text("Time"))
+                .put("Key", key));
       }
     }
     return kept;
   }
 
   private static boolean isChange(JsonObject row) {
-    return row.text("Kind").equals(KeyChanges.KIND);
+    return row.text("Kind").equals(ActivityText.KEY_CHANGE);
   }
 }

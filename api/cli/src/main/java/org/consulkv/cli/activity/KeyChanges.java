@@ -9,6 +9,9 @@ import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityQuery;
+import org.consulkv.watch.ActivityText;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the key history as rows like those of the activity log, without the values.
@@ -18,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread. Any thread may send the request of [#nextChange].
 final class KeyChanges {
-  static final String KIND = "value";
-
   /// The limits of successive requests.
   private static final List<Integer> LIMITS = List.of(20, 1000, 20_000);
 
@@ -149,7 +150,7 @@ final class KeyChanges {
         isTruncated = true;
       } else if (!range.endsBefore(time)) {
         rows.add(
-            ActivityPage.row(KIND, index, change.text("Time"))
+            ActivityPage.row(ActivityText.KEY_CHANGE, index, change.text("Time"))
                 .put("Key", change.text("Key"))
                 .put("To", change.text("Change"))
                 .put("Reason", change.text("Message"))

@@ -11,6 +11,8 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityQuery;
 import org.jspecify.annotations.Nullable;
 
 /// Merges the rows of the activity log and the changes of keys, in the order of their indexes.

@@ -11,6 +11,7 @@ import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
 
 /// Warns of a service or node that a selection of activity names, but that the token sees neither
 /// in the catalog nor in any row of the log. Such a selection is silent for ever if the name is

@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.consulkv.alert.WatchKeys;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.text.SecretUrls;

@@ -4,6 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
+import org.consulkv.alert.AgentApi;
+import org.consulkv.alert.AlertProgress;
+import org.consulkv.alert.Notices;
+import org.consulkv.alert.WatchKeys;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
@@ -66,12 +70,12 @@ public final class SendTestAlert extends AlertCommand {
     keys.requestTest(id);
     while (true) {
       content = keys.await(content.index(), WAIT);
-      Position position = content.position();
+      AlertProgress position = content.position();
       if (position != null && position.tested() >= id) {
         terminal.print("The test alert was delivered" + by(content) + ".");
         return ExitCode.OK;
       }
-      Position.Failure error = position == null ? null : position.error();
+      AlertProgress.Failure error = position == null ? null : position.error();
       if (error != null && error.lasts() && hasPassed.test(FAILING_TIMEOUT)) {
         return terminal.fail(
             "The test alert was not delivered, and the agents keep trying. Last error: "

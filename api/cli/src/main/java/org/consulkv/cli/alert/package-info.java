@@ -1,5 +1,4 @@
-/// Alerts that survive a server: a watch of the activity log that several agents share, and the
-/// commands `consul alert`. Start at [org.consulkv.cli.alert.SharedWatch].
+/// The commands `consul alert`.
 @NullMarked
 package org.consulkv.cli.alert;
 

@@ -59,7 +59,14 @@ public final class Client implements Transport {
   ///
   /// @throws ClientError if the URL is malformed
   public static Supplier<Request> requestsTo(String url, String method, boolean verifyTls) {
-    Redirect to = Redirect.parse(url);
+    Redirect to;
+    try {
+      to = Redirect.parse(url);
+    } catch (ClientError _) {
+      // The error would quote a part that may be a secret.
+      throw new ClientError(
+          "malformed URL of a handler; it needs a host, and a port must be a number");
+    }
     var config =
         new ClientConfig(
             url,
@@ -160,6 +167,11 @@ public final class Client implements Transport {
     if (!hasToken() && response.header("X-Consul-Default-Acl-Policy").equals("deny")) {
       usage.anonymousEmptyReads.incrementAndGet();
     }
+  }
+
+  @Override
+  public void recordBelowThreshold() {
+    usage.reportBelowThreshold();
   }
 
   /// Returns a client whose requests below `/v1/agent/` are refused by any agent but the intended.

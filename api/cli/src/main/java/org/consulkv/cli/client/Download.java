@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.consulkv.cli.client.FileInput;
-import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.base.file.FileInput;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
 import org.jspecify.annotations.Nullable;
 

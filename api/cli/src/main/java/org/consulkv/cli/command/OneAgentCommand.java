@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.CommandError;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.Response;
 
 /// A command that acts on one agent. Through a load balancer, the agent refuses it unless `-node`

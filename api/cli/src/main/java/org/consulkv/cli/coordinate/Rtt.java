@@ -6,13 +6,13 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
-import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
 

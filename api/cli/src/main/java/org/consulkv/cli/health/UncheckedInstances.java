@@ -2,9 +2,9 @@ package org.consulkv.cli.health;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.rollout.Instance;
 import org.consulkv.cli.rollout.Publication;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;

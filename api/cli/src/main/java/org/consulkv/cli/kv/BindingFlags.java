@@ -4,11 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.base.text.ProbeTarget;
-import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 

@@ -18,17 +18,17 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.watch.ChangeWatcher;
-import org.consulkv.cli.watch.WatchQuery;
-import org.consulkv.cli.watch.WatchResult;
-import org.consulkv.cli.watch.WatchSpec;
-import org.consulkv.cli.watch.Watcher;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.watch.ChangeWatcher;
+import org.consulkv.watch.WatchQuery;
+import org.consulkv.watch.WatchResult;
+import org.consulkv.watch.WatchSpec;
+import org.consulkv.watch.Watcher;
 
 /// `consul kv watch`.
 ///

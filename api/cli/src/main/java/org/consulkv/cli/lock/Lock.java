@@ -12,10 +12,10 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.watch.ScriptHandler;
 import org.consulkv.process.Signal;
 import org.consulkv.process.SignalRelay.StopSignals;
 import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.watch.ScriptHandler;
 
 /// `consul lock`.
 public final class Lock extends ClientCommand {

@@ -1,9 +1,9 @@
 package org.consulkv.cli.rollout;
 
 import java.util.List;
-import org.consulkv.cli.command.NodeNames;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 

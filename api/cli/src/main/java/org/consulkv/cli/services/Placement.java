@@ -2,9 +2,9 @@ package org.consulkv.cli.services;
 
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.NodeNames;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;

@@ -14,13 +14,21 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.GoValues;
-import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.watch.ActivityWatcher;
+import org.consulkv.watch.ChangeWatcher;
+import org.consulkv.watch.HttpHandler;
+import org.consulkv.watch.ScriptHandler;
+import org.consulkv.watch.WatchQuery;
+import org.consulkv.watch.WatchResult;
+import org.consulkv.watch.WatchSpec;
+import org.consulkv.watch.Watcher;
+import org.consulkv.watch.Watcher.WatchHandler;
 
 /// `consul watch`.
 public final class Watch extends ClientCommand {
@@ -257,7 +265,8 @@ public final class Watch extends ClientCommand {
 
   private WatchHandler handler(List<String> words, Terminal terminal) {
     if (!url.text().isEmpty()) {
-      return new HttpHandler(url.text(), "POST", Map.of(), true, URL_TIMEOUT, terminal::error);
+      return new HttpHandler(
+          Client.requestsTo(url.text(), "POST", true), Map.of(), URL_TIMEOUT, terminal::error);
     }
     if (!words.isEmpty()) {
       return ScriptHandler.attached(

@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.client.Client;
+import org.consulkv.watch.HttpHandler;
+import org.consulkv.watch.WatchResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +32,8 @@ class HttpHandlerTest {
         var result = new WatchResult(folder)) {
       String url = "http://u:p@" + server.address() + "/hook";
       result.write("{}");
-      new HttpHandler(url, "POST", headers, true, Duration.ofSeconds(20), errors::add)
+      new HttpHandler(
+              Client.requestsTo(url, "POST", true), headers, Duration.ofSeconds(20), errors::add)
           .handle("7", result);
       assertThat(errors).isEmpty();
       assertThat(server.lastHead().strip().lines())
@@ -52,10 +56,9 @@ class HttpHandlerTest {
     List<String> errors = new ArrayList<>();
     try (var result = new WatchResult(folder)) {
       new HttpHandler(
-              "http://me:secret@127.0.0.1:1/hooks/secret?key=secret",
-              "POST",
+              Client.requestsTo(
+                  "http://me:secret@127.0.0.1:1/hooks/secret?key=secret", "POST", true),
               Map.of(),
-              true,
               Duration.ofSeconds(20),
               errors::add)
           .handle("7", result);

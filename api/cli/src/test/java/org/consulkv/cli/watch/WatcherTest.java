@@ -15,8 +15,13 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.watch.HttpHandler;
+import org.consulkv.watch.WatchQuery;
+import org.consulkv.watch.WatchResult;
+import org.consulkv.watch.WatchSpec;
+import org.consulkv.watch.Watcher;
+import org.consulkv.watch.Watcher.WatchHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,10 +166,8 @@ class WatcherTest {
     result.write("null\n");
     agent.on("POST /hook?x=1", 200, "");
     new HttpHandler(
-            "http://" + agent.address() + "/hook?x=1",
-            "POST",
+            Client.requestsTo("http://" + agent.address() + "/hook?x=1", "POST", true),
             Map.of("X-Team", List.of("a")),
-            true,
             Duration.ofSeconds(10),
             seen::add)
         .handle("7", result);

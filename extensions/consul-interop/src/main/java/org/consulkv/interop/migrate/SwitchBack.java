@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.protocol.json.JsonObject;
 

@@ -40,6 +40,9 @@ public interface Transport {
   /// Learns that a response has no results.
   default void recordEmpty(Response response) {}
 
+  /// Learns of a result in a stream for which failing checks were ignored.
+  default void recordBelowThreshold() {}
+
   /// @param path percent-encoded, starting with `/v1`
   default Request request(String method, String path) {
     return new Request(this, method, path);

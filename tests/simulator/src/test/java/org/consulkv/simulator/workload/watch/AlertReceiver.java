@@ -15,10 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.consulkv.alert.AgentApi;
+import org.consulkv.alert.AlertWatch;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.cli.activity.ActivityQuery;
-import org.consulkv.cli.alert.AgentApi;
-import org.consulkv.cli.alert.SharedWatch;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.simulator.cluster.Node;
@@ -26,8 +25,9 @@ import org.consulkv.simulator.cluster.SimulatedCluster;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.machine.SimulatedProcess;
 import org.consulkv.simulator.workload.Caller;
+import org.consulkv.watch.ActivityQuery;
 
-/// Runs the real [SharedWatch] in each server's process, and receives its alerts.
+/// Runs the real [AlertWatch] in each server's process, and receives its alerts.
 ///
 /// Threading: confined to the simulation's thread.
 public final class AlertReceiver {
@@ -88,7 +88,7 @@ public final class AlertReceiver {
     isUnreachableFrom = nodes;
   }
 
-  public SharedWatch.Status statusAt(Node server) {
+  public AlertWatch.Status statusAt(Node server) {
     return Objects.requireNonNull(sharers.get(server.name())).watch.status();
   }
 
@@ -99,9 +99,9 @@ public final class AlertReceiver {
         .findFirst();
   }
 
-  private final class Sharer implements SharedWatch.Host, AgentApi {
+  private final class Sharer implements AlertWatch.Host, AgentApi {
     final SimulatedProcess process;
-    final SharedWatch watch;
+    final AlertWatch watch;
     private final Node node;
     private final Caller caller;
 
@@ -111,8 +111,8 @@ public final class AlertReceiver {
       caller = new Caller(cluster, process, token);
       var failures = new ActivityQuery("", "", null, "", true);
       watch =
-          new SharedWatch(
-              new SharedWatch.Settings("alerts", node.name(), failures, HEARTBEAT_INTERVAL),
+          new AlertWatch(
+              new AlertWatch.Settings("alerts", node.name(), failures, HEARTBEAT_INTERVAL),
               this,
               this);
       watch.run();
@@ -157,7 +157,7 @@ public final class AlertReceiver {
     }
 
     @Override
-    public void spawn(SharedWatch.Loop loop) {
+    public void spawn(AlertWatch.Loop loop) {
       process.spawn(() -> {
         try {
           loop.run();

@@ -1,4 +1,4 @@
-package org.consulkv.cli.alert;
+package org.consulkv.alert;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ final class LeaderMonitor {
 
   private final AgentApi api;
   private final String node;
-  private final SharedWatch.Host host;
+  private final AlertWatch.Host host;
 
   /// Those that found no leader, in a row.
   private int polls;
@@ -36,7 +36,7 @@ final class LeaderMonitor {
 
   private String lastError = "";
 
-  LeaderMonitor(AgentApi api, String node, SharedWatch.Host host) {
+  LeaderMonitor(AgentApi api, String node, AlertWatch.Host host) {
     this.api = api;
     this.node = node;
     this.host = host;

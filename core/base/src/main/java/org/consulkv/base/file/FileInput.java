@@ -1,11 +1,10 @@
-package org.consulkv.cli.client;
+package org.consulkv.base.file;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consulkv.base.file.FileThreads;
 
 /// Reads an open file from its start. It neither moves the position of the file nor closes it.
 ///

@@ -1,4 +1,4 @@
-package org.consulkv.cli.alert;
+package org.consulkv.alert;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
 /// @param restore the ID of the last restore that is accounted for; 0 for none
 /// @param tested the ID of the last test alert that was delivered; 0 for none
 /// @param error null if no delivery has failed yet
-record Position(
+public record AlertProgress(
     long after,
     @Nullable Gap gap,
     boolean isInGap,
     long restore,
     long tested,
     @Nullable Failure error) {
-  record Gap(long id, String reason) {}
+  public record Gap(long id, String reason) {}
 
   /// @param time of the first failure with this text, in RFC 3339 format
   /// @param lasts whether no delivery has succeeded since
-  record Failure(String text, String time, boolean lasts) {}
+  public record Failure(String text, String time, boolean lasts) {}
 
-  static Position at(long after, long restore, long tested) {
-    return new Position(after, null, false, restore, tested, null);
+  static AlertProgress at(long after, long restore, long tested) {
+    return new AlertProgress(after, null, false, restore, tested, null);
   }
 
   /// Returns null for a value that is no position.
-  static @Nullable Position parse(String value) {
+  static @Nullable AlertProgress parse(String value) {
     try {
       if (!(JsonReader.read(value.getBytes(StandardCharsets.UTF_8)) instanceof JsonObject json)
           || json.number("After") <= 0) {
@@ -43,7 +43,7 @@ record Position(
       }
       JsonObject gap = json.object("Gap");
       JsonObject error = json.object("LastError");
-      return new Position(
+      return new AlertProgress(
           json.number("After"),
           json.has("Gap") ? new Gap(gap.number("ID"), gap.text("Reason")) : null,
           json.isTrue("InGap"),
@@ -81,24 +81,24 @@ record Position(
   }
 
   /// Skips to another ID. An earlier notice that still waits covers this gap too.
-  Position afterGap(long id, long lastRestore, Gap notice) {
-    return new Position(id, gap == null ? notice : gap, isInGap, lastRestore, tested, error);
+  AlertProgress afterGap(long id, long lastRestore, Gap notice) {
+    return new AlertProgress(id, gap == null ? notice : gap, isInGap, lastRestore, tested, error);
   }
 
   /// The position after a delivery that has included the waiting notices.
-  Position delivered(long next, boolean hasGap, long test) {
+  AlertProgress delivered(long next, boolean hasGap, long test) {
     Failure ended = error == null ? null : new Failure(error.text(), error.time(), false);
-    return new Position(next, null, hasGap, restore, test, ended);
+    return new AlertProgress(next, null, hasGap, restore, test, ended);
   }
 
   boolean isFailing() {
     return error != null && error.lasts();
   }
 
-  Position failed(String text, Instant now) {
+  AlertProgress failed(String text, Instant now) {
     return error != null && error.lasts() && error.text().equals(text)
         ? this
-        : new Position(
+        : new AlertProgress(
             after,
             gap,
             isInGap,

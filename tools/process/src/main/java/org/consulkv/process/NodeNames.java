@@ -1,4 +1,4 @@
-package org.consulkv.cli.command;
+package org.consulkv.process;
 
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.protocol.json.JsonObject;

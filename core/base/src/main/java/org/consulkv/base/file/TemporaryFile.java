@@ -1,11 +1,10 @@
-package org.consulkv.cli.client;
+package org.consulkv.base.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.consulkv.base.file.FileErrors;
 
 /// Creates files for data that may be secret, and larger than the memory.
 public final class TemporaryFile {

@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -17,9 +17,9 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.consulkv.base.digest.Sha256;
+import org.consulkv.base.file.FileInput;
 import org.consulkv.base.file.FileThreads;
-import org.consulkv.cli.client.FileInput;
-import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ public final class WatchResult extends OutputStream {
   }
 
   /// @param directory for the temporary file
-  WatchResult(Path directory) {
+  public WatchResult(Path directory) {
     this.directory = directory;
   }
 
@@ -67,7 +67,7 @@ public final class WatchResult extends OutputStream {
     }
   }
 
-  void write(String text) throws IOException {
+  public void write(String text) throws IOException {
     write(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -106,7 +106,7 @@ public final class WatchResult extends OutputStream {
   }
 
   /// Reads the JSON from its start.
-  InputStream open() {
+  public InputStream open() {
     var last = new ByteArrayInputStream(end.toByteArray());
     return file == null
         ? last

@@ -1,4 +1,4 @@
-package org.consulkv.cli.activity;
+package org.consulkv.watch;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,12 +9,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.command.NodeNames;
+import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 
 /// Describes a row of the activity log in one sentence.
 public final class ActivityText {
+  public static final String KEY_CHANGE = "value";
+
+  /// The `Kind` of the row that stands for the changes of a key that changes often.
+  public static final String BUSY_KEY = "busy";
 
   /// The `Kind` of a test alert, whose `To` is the name of the watch.
   public static final String TEST = "test";
@@ -26,7 +30,7 @@ public final class ActivityText {
   private static final int MAX_CHAT_LINE = 600;
 
   /// The keys that a sentence names if one write has changed many.
-  static final int NAMED_KEYS = 3;
+  public static final int NAMED_KEYS = 3;
 
   /// Whatever could control a terminal, reorder its text or begin another line. Any program that is
   /// checked can put that into a reason.
@@ -62,12 +66,12 @@ public final class ActivityText {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 
-  static String of(JsonObject row) {
+  public static String of(JsonObject row) {
     return of(row, "");
   }
 
   /// @param aside stands between the event and its reason
-  static String of(JsonObject row, String aside) {
+  public static String of(JsonObject row, String aside) {
     String reason = row.text("Reason");
     if (row.text("Kind").equals("leader")) {
       reason = TERM.matcher(reason).replaceFirst("");
@@ -76,7 +80,7 @@ public final class ActivityText {
   }
 
   /// Describes the changes of keys that one write has made.
-  static String ofWrite(List<JsonObject> changes) {
+  public static String ofWrite(List<JsonObject> changes) {
     JsonObject first = changes.getFirst();
     boolean isUniform = changes.stream().allMatch(it -> it.text("To").equals(first.text("To")));
     String keys =
@@ -110,8 +114,8 @@ public final class ActivityText {
           "The voting servers are " + to + (from.isEmpty() ? "" : " (before: " + from + ")");
       case "restore" -> "A snapshot was restored";
       case "overload" -> overload(row);
-      case KeyChanges.KIND -> "Key " + key + " was " + to + by(row);
-      case BusyKeys.KIND -> "Key " + key + " changes often; -key=" + key + " lists each change";
+      case KEY_CHANGE -> "Key " + key + " was " + to + by(row);
+      case BUSY_KEY -> "Key " + key + " changes often; -key=" + key + " lists each change";
       case ActivityPage.GAP ->
           row.text("Reason").isEmpty()
               ? "Rows may be missing, because the log was full, off or replaced"
@@ -205,7 +209,7 @@ public final class ActivityText {
   }
 
   /// The time without a leader that this row has ended, if it is known.
-  static Optional<Duration> leaderless(JsonObject row) {
+  public static Optional<Duration> leaderless(JsonObject row) {
     String text = row.text("Leaderless");
     return text.isEmpty() ? Optional.empty() : Optional.of(GoDuration.parse(text));
   }

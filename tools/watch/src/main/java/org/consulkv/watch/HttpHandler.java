@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.base.text.SecretUrls;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.watch.Watcher.WatchHandler;
 
 /// Sends each change to a URL: the value as JSON in the body, and the index in the header
 /// X-Consul-Index. If a request fails, an error is logged and the watch continues.
@@ -26,24 +25,15 @@ public final class HttpHandler implements WatchHandler {
   private final Watcher.ErrorOutput errors;
   private boolean failed;
 
-  /// @param url with the scheme `http` or `https`
-  /// @param method such as `POST`
+  /// @param requests creates a request to the URL
   /// @param headers replace those with the same name that would be sent otherwise
   /// @param timeout the time limit for a request
   public HttpHandler(
-      String url,
-      String method,
+      Supplier<Request> requests,
       Map<String, List<String>> headers,
-      boolean verifyTls,
       Duration timeout,
       Watcher.ErrorOutput errors) {
-    try {
-      requests = Client.requestsTo(url, method, verifyTls);
-    } catch (ClientError _) {
-      // The error would quote a part that may be a secret.
-      throw new ClientError(
-          "malformed URL of a handler; it needs a host, and a port must be a number");
-    }
+    this.requests = requests;
     this.headers = Map.copyOf(headers);
     this.timeout = timeout;
     this.errors = errors;

@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.util.List;
 

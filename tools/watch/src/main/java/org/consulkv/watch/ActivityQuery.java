@@ -1,11 +1,11 @@
-package org.consulkv.cli.activity;
+package org.consulkv.watch;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// A selection of rows of the activity log. An empty string selects any.
@@ -16,7 +16,7 @@ public record ActivityQuery(
   private static final Duration WAIT = Duration.ofMinutes(1);
 
   /// Ends a request whose connection has died in silence.
-  static final Duration TIMEOUT = WAIT.plusSeconds(30);
+  public static final Duration TIMEOUT = WAIT.plusSeconds(30);
 
   public ActivityQuery {
     if (keyPrefix != null && keyPrefix.startsWith("/")) {
@@ -25,7 +25,7 @@ public record ActivityQuery(
   }
 
   /// Returns the request for the earliest rows.
-  public Request request(Client client, long limit) {
+  public Request request(Transport client, long limit) {
     Request request = client.withTimeout(TIMEOUT).get("/v1/activity");
     parameters(limit).forEach(request::param);
     return request;
@@ -69,7 +69,7 @@ public record ActivityQuery(
 
   /// Whether the changes of keys belong between the rows. They have no service or node, are no
   /// failures, and only a server can evaluate a filter.
-  boolean includesKeyChanges() {
+  public boolean includesKeyChanges() {
     return service.isEmpty() && node.isEmpty() && expression().isEmpty();
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

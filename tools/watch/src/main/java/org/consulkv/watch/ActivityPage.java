@@ -1,4 +1,4 @@
-package org.consulkv.cli.activity;
+package org.consulkv.watch;
 
 import java.util.ArrayList;
 import java.util.List;

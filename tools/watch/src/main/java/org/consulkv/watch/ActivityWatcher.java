@@ -1,17 +1,14 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import org.consulkv.cli.activity.ActivityPage;
-import org.consulkv.cli.activity.ActivityQuery;
-import org.consulkv.cli.activity.ActivityText;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +53,8 @@ public final class ActivityWatcher {
   /// The source and the destination of rows.
   ///
   /// @param forChat as for [ActivityText#handlerInput]
-  public record Ends(Client client, Watcher.WatchHandler handler, boolean forChat) {
-    public Ends(Client client, Watcher.WatchHandler handler) {
+  public record Ends(Transport client, Watcher.WatchHandler handler, boolean forChat) {
+    public Ends(Transport client, Watcher.WatchHandler handler) {
       this(client, handler, false);
     }
   }
@@ -105,7 +102,7 @@ public final class ActivityWatcher {
     }
   }
 
-  private Request request(Client client) {
+  private Request request(Transport client) {
     if (handled == null && !startsLate) {
       return query.request(client, 1).param("latest", "");
     }

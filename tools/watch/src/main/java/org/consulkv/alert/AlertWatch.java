@@ -1,6 +1,6 @@
-package org.consulkv.cli.alert;
+package org.consulkv.alert;
 
-import static org.consulkv.cli.alert.AgentApi.parameters;
+import static org.consulkv.alert.AgentApi.parameters;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.activity.ActivityPage;
-import org.consulkv.cli.activity.ActivityQuery;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityQuery;
 import org.jspecify.annotations.Nullable;
 
 /// One agent's part in a watch of the activity log that several agents share (ADR 0920). A lock
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: [#run] starts three loops: rounds, renewals and the [LeaderMonitor]. The volatile
 /// fields are shared, and all others are confined to the rounds.
-public final class SharedWatch {
+public final class AlertWatch {
   /// Chats refuse long messages, and a refused page would block all later ones.
   private static final int ROWS_PER_CALL = 20;
 
@@ -74,9 +74,9 @@ public final class SharedWatch {
   private volatile Status status = new Status("", false, null, "", "", false);
 
   /// The last positions that this agent has stored and reached. Null until it has checked one.
-  private @Nullable Position stored;
+  private @Nullable AlertProgress stored;
 
-  private @Nullable Position reached;
+  private @Nullable AlertProgress reached;
 
   /// The greatest ID that this agent has seen in a stored position; 0 for none.
   private long highest;
@@ -152,7 +152,7 @@ public final class SharedWatch {
     }
   }
 
-  public SharedWatch(Settings settings, AgentApi api, Host host) {
+  public AlertWatch(Settings settings, AgentApi api, Host host) {
     this.settings = settings;
     this.api = api;
     this.host = host;
@@ -244,7 +244,7 @@ public final class SharedWatch {
       restoreAtStart = lastRestore(restores());
     }
     WatchKeys.Content content = keys.read();
-    Position position = content.position();
+    AlertProgress position = content.position();
     if (position != null) {
       host.markPositionSeen();
     }
@@ -274,8 +274,8 @@ public final class SharedWatch {
   }
 
   private void show(
-      WatchKeys.Content content, @Nullable Position position, List<JsonObject> waiting) {
-    Position.Failure error = position == null ? null : position.error();
+      WatchKeys.Content content, @Nullable AlertProgress position, List<JsonObject> waiting) {
+    AlertProgress.Failure error = position == null ? null : position.error();
     status =
         new Status(
             content.sender(),
@@ -289,8 +289,8 @@ public final class SharedWatch {
   }
 
   private void send(WatchKeys.Content content) {
-    Position found = content.position();
-    Position position = reached;
+    AlertProgress found = content.position();
+    AlertProgress position = reached;
     // It equals `reached` after a write whose response was lost.
     if (position == null
         || stored == null
@@ -336,9 +336,9 @@ public final class SharedWatch {
     }
   }
 
-  private List<JsonObject> withNotices(ActivityPage page, Position position, long test) {
+  private List<JsonObject> withNotices(ActivityPage page, AlertProgress position, long test) {
     List<JsonObject> rows = new ArrayList<>();
-    Position.Gap gap = position.gap();
+    AlertProgress.Gap gap = position.gap();
     if (gap != null) {
       rows.add(Notices.gap(gap.id(), gap.reason(), host.now()));
     } else if (page.hasGap() && !position.isInGap()) {
@@ -360,7 +360,7 @@ public final class SharedWatch {
     return row;
   }
 
-  private void deliver(List<JsonObject> rows, String index, Position position) {
+  private void deliver(List<JsonObject> rows, String index, AlertProgress position) {
     try {
       host.deliver(rows, index);
     } catch (ClientError e) {
@@ -374,7 +374,7 @@ public final class SharedWatch {
 
   /// Writes the position that was reached, if that differs.
   private void store() {
-    Position position = reached;
+    AlertProgress position = reached;
     if (position != null && !position.equals(stored)) {
       if (keys.write(position, lockIndex)) {
         stored = position;
@@ -387,17 +387,17 @@ public final class SharedWatch {
   }
 
   /// Returns the position from which to continue, with a notice if rows may be missing.
-  private Position checked(@Nullable Position found, long test) {
+  private AlertProgress checked(@Nullable AlertProgress found, long test) {
     ActivityPage restores = restores();
     long end = restores.next();
     long restore = lastRestore(restores);
     long known = highest <= end ? highest : 0;
     long otherwise = known == 0 ? end : known;
     long id = -Notices.micros(host.now());
-    Function<String, Position.Gap> notice =
-        it -> new Position.Gap(id, "the position of the watch " + it);
+    Function<String, AlertProgress.Gap> notice =
+        it -> new AlertProgress.Gap(id, "the position of the watch " + it);
     if (found == null) {
-      Position start = Position.at(otherwise, restore, test);
+      AlertProgress start = AlertProgress.at(otherwise, restore, test);
       return host.hasSeenPosition()
           ? start.afterGap(otherwise, restore, notice.apply("was missing"))
           : start;

@@ -1,13 +1,13 @@
-package org.consulkv.cli.alert;
+package org.consulkv.alert;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public interface AgentApi {
   /// @throws ClientError for any other status, and without a response within [#TIMEOUT]
   Reply send(String method, String path, SortedMap<String, String> parameters, String body);
 
-  static AgentApi of(Client client) {
+  static AgentApi of(Transport client) {
     return (method, path, parameters, body) -> {
       Request request = client.withTimeout(TIMEOUT).request(method, path);
       parameters.forEach(request::param);

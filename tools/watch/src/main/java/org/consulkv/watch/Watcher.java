@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
@@ -30,7 +30,7 @@ public final class Watcher {
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(3);
 
-  private final Client client;
+  private final Transport client;
   private final WatchQuery query;
   private final WatchHandler handler;
   private final RetryDelay pause;
@@ -50,7 +50,11 @@ public final class Watcher {
   }
 
   public Watcher(
-      Client client, WatchQuery query, WatchHandler handler, RetryDelay pause, ErrorOutput errors) {
+      Transport client,
+      WatchQuery query,
+      WatchHandler handler,
+      RetryDelay pause,
+      ErrorOutput errors) {
     this.client = client;
     this.query = query;
     this.handler = handler;

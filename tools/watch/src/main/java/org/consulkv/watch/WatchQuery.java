@@ -1,15 +1,15 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
@@ -100,7 +100,7 @@ public final class WatchQuery {
   /// Returns the request that waits until the response has changed.
   ///
   /// @param cursor the cursor of the last response; empty to get a response at once
-  Request request(Client client, String cursor) {
+  Request request(Transport client, String cursor) {
     Request request = client.get(path);
     if (!cursor.isEmpty()) {
       request.param(byHash() ? "hash" : "index", cursor);
@@ -121,7 +121,7 @@ public final class WatchQuery {
   }
 
   /// Returns the request for a stream of changes, without its headers.
-  Request requestChanges(Client client) {
+  Request requestChanges(Transport client) {
     Request request = request(client, "");
     return isKeys() ? request : request.param("changes", "");
   }

@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.base.thread.ThreadPool;
-import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.consulkv.process.ChildProcess;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a program for each change: the value is on its standard input as JSON, and the index in

@@ -1,13 +1,13 @@
-package org.consulkv.cli.watch;
+package org.consulkv.watch;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.cli.client.Client;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.retry.RetryDelay;
@@ -25,7 +25,7 @@ public final class ChangeWatcher {
 
   private static final long MAX_RETRY_SECONDS = 30;
 
-  private final Client client;
+  private final Transport client;
   private final WatchQuery query;
   private final Watcher.WatchHandler handler;
   private final FailureHandler failures;
@@ -40,7 +40,7 @@ public final class ChangeWatcher {
 
   /// @param query of the type `keyprefix` or `service`
   public ChangeWatcher(
-      Client client,
+      Transport client,
       WatchQuery query,
       Watcher.WatchHandler handler,
       RetryDelay delay,
@@ -63,7 +63,7 @@ public final class ChangeWatcher {
   }
 
   public ChangeWatcher(
-      Client client, WatchQuery query, Watcher.WatchHandler handler, FailureHandler failures) {
+      Transport client, WatchQuery query, Watcher.WatchHandler handler, FailureHandler failures) {
     this.client = client;
     this.query = query;
     this.handler = handler;
@@ -122,7 +122,7 @@ public final class ChangeWatcher {
                   "The agent does not support streams of these changes; upgrade it");
           case "threshold" -> {
             if (event.isTrue("BelowThreshold")) {
-              client.usage().reportBelowThreshold();
+              client.recordBelowThreshold();
             }
           }
           default -> {} // heartbeats, and events of later releases

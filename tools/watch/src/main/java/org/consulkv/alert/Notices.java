@@ -1,18 +1,18 @@
-package org.consulkv.cli.alert;
+package org.consulkv.alert;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import org.consulkv.cli.activity.ActivityPage;
-import org.consulkv.cli.activity.ActivityText;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.watch.ActivityPage;
+import org.consulkv.watch.ActivityText;
 
 /// The messages of a shared watch that are not in the activity log. They have the fields of a row,
 /// and a negative ID.
-final class Notices {
+public final class Notices {
   private Notices() {}
 
   /// The source of unique IDs.
-  static long micros(Instant time) {
+  public static long micros(Instant time) {
     return ChronoUnit.MICROS.between(Instant.EPOCH, time);
   }
 
@@ -20,7 +20,7 @@ final class Notices {
     return notice(ActivityPage.GAP, id, now).put("Reason", reason);
   }
 
-  static JsonObject test(long id, SharedWatch.Settings watch, Instant now) {
+  static JsonObject test(long id, AlertWatch.Settings watch, Instant now) {
     return notice(ActivityText.TEST, id, now)
         .put("Node", watch.node())
         .put("To", watch.name())

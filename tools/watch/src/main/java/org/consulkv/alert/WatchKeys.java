@@ -1,6 +1,6 @@
-package org.consulkv.cli.alert;
+package org.consulkv.alert;
 
-import static org.consulkv.cli.alert.AgentApi.parameters;
+import static org.consulkv.alert.AgentApi.parameters;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// The keys of one shared watch, below `_watches/NAME/`:
 ///
 /// - `lock` names the sender, and expires unless that renews it;
-/// - `position` is a [Position], which only the holder of the lock writes;
+/// - `position` is an [AlertProgress], which only the holder of the lock writes;
 /// - `test` is the ID of the last test alert that somebody has asked for.
 ///
 /// The lock is an expiring key, and has no session. So it adds no row to the activity log, and only
 /// a token that may write these keys can disturb it.
 ///
 /// Threading: thread-safe; methods block, and throw a [ClientError].
-record WatchKeys(AgentApi api, String name) {
+public record WatchKeys(AgentApi api, String name) {
   static final Duration LOCK_TTL = Duration.ofSeconds(10);
 
   /// The keys at one time.
@@ -33,20 +33,20 @@ record WatchKeys(AgentApi api, String name) {
   /// @param lockExpires only [#read] finds that out
   /// @param position null if the key is missing, or has another value
   /// @param test 0 for none
-  record Content(
+  public record Content(
       String index,
       String holder,
       long lockIndex,
       boolean lockExpires,
-      @Nullable Position position,
+      @Nullable AlertProgress position,
       long test) {
     /// The node of the sender; empty for none.
-    String sender() {
+    public String sender() {
       return holder.substring(0, Math.max(0, holder.lastIndexOf(' ')));
     }
   }
 
-  static String prefix(String name) {
+  public static String prefix(String name) {
     return "_watches/" + name + "/";
   }
 
@@ -54,12 +54,12 @@ record WatchKeys(AgentApi api, String name) {
     return "/v1/" + endpoint + "/" + prefix(name) + key;
   }
 
-  Content read() {
+  public Content read() {
     return read(parameters("recurse", "", "details", ""));
   }
 
   /// Returns after a change, or after the wait.
-  Content await(String index, Duration wait) {
+  public Content await(String index, Duration wait) {
     return read(parameters("recurse", "", "index", index, "wait", wait.toMillis() + "ms"));
   }
 
@@ -77,7 +77,7 @@ record WatchKeys(AgentApi api, String name) {
         value(entry.apply("lock")),
         entry.apply("lock").number("ModifyIndex"),
         !entry.apply("lock").text("TTL").isEmpty(),
-        Position.parse(value(entry.apply("position"))),
+        AlertProgress.parse(value(entry.apply("position"))),
         test.matches("[0-9]{1,18}") ? Long.parseLong(test) : 0);
   }
 
@@ -106,7 +106,7 @@ record WatchKeys(AgentApi api, String name) {
   }
 
   /// Returns false, and writes nothing, if the lock has another index by now.
-  boolean write(Position position, long lockIndex) {
+  boolean write(AlertProgress position, long lockIndex) {
     String value =
         Base64.getEncoder().encodeToString(position.json().getBytes(StandardCharsets.UTF_8));
     List<JsonObject> steps =
@@ -122,7 +122,7 @@ record WatchKeys(AgentApi api, String name) {
     return new JsonObject().put("Verb", verb).put("Key", prefix(name) + key);
   }
 
-  void requestTest(long id) {
+  public void requestTest(long id) {
     var _ = api.send("PUT", path("kv", "test"), parameters(), Long.toString(id));
   }
 }
