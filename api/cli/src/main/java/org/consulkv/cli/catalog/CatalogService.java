@@ -13,13 +13,13 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.rollout.Instance;
-import org.consulkv.cli.rollout.RolloutText;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.rollout.Instance;
+import org.consulkv.rollout.RolloutText;
 
 /// `consul catalog service`.
 public final class CatalogService extends ClientCommand {

@@ -14,14 +14,14 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.demo.Topology.Node;
 import org.consulkv.cli.demo.Topology.Role;
-import org.consulkv.cli.rollout.Instance;
-import org.consulkv.cli.rollout.InstanceList;
-import org.consulkv.cli.services.ServiceRegistration;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.rollout.Instance;
+import org.consulkv.rollout.InstanceList;
+import org.consulkv.supervisor.ServiceRegistration;
 
 /// Brings up the cluster of the demo, causes faults in it, and describes their effect.
 ///

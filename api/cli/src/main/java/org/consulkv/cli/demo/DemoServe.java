@@ -12,13 +12,13 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.process.Presence;
-import org.consulkv.cli.services.Placement;
-import org.consulkv.cli.services.ServiceRegistration;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.supervisor.Placement;
+import org.consulkv.supervisor.Presence;
+import org.consulkv.supervisor.ServiceRegistration;
 
 /// `consul demo serve`. One process serves and holds the presence, so that the demo needs no
 /// further program.

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.UUID;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.directory.Exclusions;
-import org.consulkv.cli.kv.FolderWatch;
-import org.consulkv.cli.rollout.Publication;
-import org.consulkv.cli.rollout.Revision;
-import org.consulkv.cli.rollout.Turn;
-import org.consulkv.cli.rollout.TurnWatch;
-import org.consulkv.cli.rollout.Waves;
-import org.consulkv.cli.services.ServiceRegistration;
+import org.consulkv.directory.Exclusions;
+import org.consulkv.folder.FolderWatch;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.Revision;
+import org.consulkv.rollout.Turn;
+import org.consulkv.rollout.TurnWatch;
+import org.consulkv.rollout.Waves;
+import org.consulkv.supervisor.ServiceRegistration;
 
 /// The one setting of the demo's service, its number of workers. Instances load it in waves as
 /// those of `consul services run -config` do, but without files and a second process.

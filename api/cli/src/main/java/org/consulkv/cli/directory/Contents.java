@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.consulkv.directory.RelativeNames;
+import org.consulkv.directory.ValueBudget;
 import org.consulkv.process.CommandError;
 
 /// Collects the names and values of files in memory. The limits include what aliases in YAML expand

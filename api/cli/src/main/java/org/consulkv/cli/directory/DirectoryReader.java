@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.consulkv.directory.Exclusions;
 import org.consulkv.process.CommandError;
 
 /// Reads the files of a directory and its subdirectories, and nothing outside of it.

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.consulkv.directory.RelativeNames;
 
 /// Assigns the documents of one file to folders. Those for a profile go to `NAME,PROFILE`, where
 /// Spring Cloud Consul looks for them.

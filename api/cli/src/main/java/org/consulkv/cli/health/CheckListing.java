@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.cli.command.Columns;
-import org.consulkv.cli.rollout.Publication;
-import org.consulkv.cli.rollout.RolloutText;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.RolloutText;
 
 /// The checks of one response at one time: the worst first, and then by node and ID.
 final class CheckListing {

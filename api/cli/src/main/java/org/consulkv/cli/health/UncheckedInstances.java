@@ -2,12 +2,12 @@ package org.consulkv.cli.health;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.rollout.Instance;
-import org.consulkv.cli.rollout.Publication;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.rollout.Instance;
+import org.consulkv.rollout.Publication;
 
 /// Warns of agentless instances without a check of their own.
 final class UncheckedInstances {

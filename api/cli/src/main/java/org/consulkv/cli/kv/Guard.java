@@ -12,11 +12,12 @@ import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.kv.GuardedWrite.Stored;
-import org.consulkv.cli.rollout.Bake;
+import org.consulkv.folder.KvPair;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.rollout.Bake;
 import org.jspecify.annotations.Nullable;
 
 /// Writes keys, watches services, and undoes the write if it harms them.

@@ -14,13 +14,13 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.rollout.Bake;
-import org.consulkv.cli.rollout.Instance;
-import org.consulkv.cli.rollout.InstanceList;
-import org.consulkv.cli.rollout.Publication;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.rollout.Bake;
+import org.consulkv.rollout.Instance;
+import org.consulkv.rollout.InstanceList;
+import org.consulkv.rollout.Publication;
 
 /// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
 ///

@@ -22,6 +22,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.snapshot.SnapshotFile;
 import org.consulkv.cli.snapshot.StateReader;
 import org.consulkv.cli.snapshot.StateReader.SavedKey;
+import org.consulkv.folder.KvPair;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;

@@ -18,6 +18,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.health.HealthText;
 import org.consulkv.cli.health.Severity;
+import org.consulkv.folder.KvPair;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;

@@ -9,12 +9,12 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.process.Presence;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.supervisor.Presence;
 
 /// `consul kv heartbeat`.
 public final class KvHeartbeat extends ClientCommand {

@@ -2,6 +2,7 @@ package org.consulkv.cli.kv;
 
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
+import org.consulkv.folder.KvPair;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;

@@ -1,37 +1,24 @@
 package org.consulkv.cli.services;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.directory.AtomicDirectory;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.kv.FolderWatch;
+import org.consulkv.directory.AtomicDirectory;
+import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Signal;
+import org.consulkv.supervisor.Configuration;
+import org.consulkv.supervisor.Validation;
 import org.jspecify.annotations.Nullable;
 
 /// The options with which `consul services run` keeps a folder of keys as files for its program.
 final class ConfigurationFlags {
   private static final String RESTART = "restart";
-
-  /// The options, evaluated.
-  ///
-  /// @param prefix empty, or ends with a slash
-  /// @param validation null if there is none
-  /// @param reload the signal after a change; null for a restart
-  record Options(
-      String prefix,
-      Path directory,
-      int fileMode,
-      @Nullable Validation validation,
-      @Nullable Signal reload,
-      Duration bake,
-      boolean takesTurns) {}
 
   private final Flag config;
   private final Flag mode;
@@ -72,7 +59,7 @@ final class ConfigurationFlags {
   /// Returns empty without `-config`.
   ///
   /// @param environment that of the validating command
-  Optional<Options> options(Map<String, String> environment) {
+  Optional<Configuration.Options> options(Map<String, String> environment) {
     if (!config.isSet()) {
       for (Flag flag : List.of(mode, validate, validateTimeout, reload, bake, takeTurns)) {
         if (flag.isSet()) {
@@ -88,7 +75,7 @@ final class ConfigurationFlags {
       throw new CommandError("-bake must not be negative");
     }
     return Optional.of(
-        new Options(
+        new Configuration.Options(
             FolderWatch.folder(config.text().substring(0, colon).replaceFirst("^/", "")),
             Path.of(config.text().substring(colon + 1)),
             AtomicDirectory.parseMode(mode.name(), mode.text()),

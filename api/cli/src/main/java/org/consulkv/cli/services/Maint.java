@@ -18,6 +18,7 @@ import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Placement;
 
 /// `consul maint`.
 public final class Maint extends ClientCommand {
@@ -29,7 +30,7 @@ public final class Maint extends ClientCommand {
   private static final String IN_MAINTENANCE = "CheckID contains \"_maintenance\"";
 
   private final Flag agentless =
-      Placement.declare(flags, "Applies to agentless instances, through any agent");
+      flags.toggle("agentless", "Applies to agentless instances, through any agent");
   private final Flag disable = flags.toggle("disable", "Disables maintenance mode");
   private final Flag enable = flags.toggle("enable", "Enables maintenance mode");
   private final Flag node =
@@ -93,7 +94,8 @@ public final class Maint extends ClientCommand {
     if (ofNode && agentless.isOn()) {
       return terminal.fail("-agentless requires -service with the ID of an instance");
     }
-    Placement placement = ofNode || node.isSet() ? Placement.DEFAULT : Placement.of(agentless);
+    Placement placement =
+        ofNode || node.isSet() ? Placement.DEFAULT : ServiceFlags.placement(agentless);
     String what = ofNode ? "node" : "service";
     Request request = request(client).param("enable", enable.isOn() ? "true" : "false");
     if (enable.isOn()) {
@@ -123,7 +125,7 @@ public final class Maint extends ClientCommand {
   }
 
   private int show(Client client, Terminal terminal) {
-    Placement placement = Placement.of(agentless);
+    Placement placement = ServiceFlags.placement(agentless);
     String ownNode = NodeNames.VIRTUAL;
     try {
       if (placement != Placement.AGENTLESS) {

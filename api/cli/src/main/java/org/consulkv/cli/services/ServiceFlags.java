@@ -9,6 +9,7 @@ import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Placement;
 
 /// The flags that describe one instance of a service.
 final class ServiceFlags {
@@ -30,7 +31,7 @@ final class ServiceFlags {
             "address",
             "HOST",
             "Address of the instance; by default, that of the node or this machine");
-    agentless = Placement.declare(flags, "Registers with the cluster instead of this agent");
+    agentless = flags.toggle("agentless", "Registers with the cluster instead of this agent");
     id = flags.string("id", "ID", "Identifies the instance; " + defaultId + " if omitted");
     kind =
         flags.string(
@@ -46,7 +47,14 @@ final class ServiceFlags {
   }
 
   Placement placement() {
-    return Placement.of(agentless);
+    return placement(agentless);
+  }
+
+  static Placement placement(Flag agentless) {
+    if (!agentless.isSet()) {
+      return Placement.DEFAULT;
+    }
+    return agentless.isOn() ? Placement.AGENTLESS : Placement.LOCAL;
   }
 
   boolean hasName() {

@@ -13,6 +13,7 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Placement;
 
 /// `consul services deregister`.
 public final class ServicesDeregister extends OneAgentCommand {
@@ -23,7 +24,7 @@ public final class ServicesDeregister extends OneAgentCommand {
   private final Flag id =
       flags.string("id", "ID", "ID of the instance; by default, the ID is the service name");
   private final Flag agentless =
-      Placement.declare(flags, "Removes an agentless instance, through any agent");
+      flags.toggle("agentless", "Removes an agentless instance, through any agent");
 
   private final HclReader hcl;
 
@@ -67,7 +68,7 @@ public final class ServicesDeregister extends OneAgentCommand {
     }
     for (String service : ids) {
       try {
-        Placement.of(agentless).change(client, Placement.deregistration(client, service));
+        ServiceFlags.placement(agentless).change(client, Placement.deregistration(client, service));
       } catch (ClientError e) {
         return terminal.fail(
             "Error deregistering service " + Quoting.go(service) + ": " + e.text());

@@ -19,6 +19,8 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Placement;
+import org.consulkv.supervisor.ServiceRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// `consul services register`.

@@ -23,6 +23,12 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.SignalRelay;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Configuration;
+import org.consulkv.supervisor.Program;
+import org.consulkv.supervisor.Restart;
+import org.consulkv.supervisor.ServicePort;
+import org.consulkv.supervisor.ServiceRegistration;
+import org.consulkv.supervisor.SupervisedService;
 import org.jspecify.annotations.Nullable;
 
 /// `consul services run`.
@@ -137,8 +143,7 @@ public final class ServicesRun extends OneAgentCommand {
     var timing =
         new Restart.Timing(
             awaitsPort ? port : null, notNegative(grace), drain.duration(), killAfter.duration());
-    ConfigurationFlags.Options options =
-        configurationFlags.options(terminal.environment()).orElse(null);
+    Configuration.Options options = configurationFlags.options(terminal.environment()).orElse(null);
     if (awaitsPort && port.isOpen()) {
       // Its program would fail, and take the registration of the running one with it.
       return terminal.fail(
@@ -156,7 +161,8 @@ public final class ServicesRun extends OneAgentCommand {
                 : Configuration.load(options, timing, registration, client, terminal);
         var interrupt = InterruptHandler.watch(stopTime);
         var signals = SignalRelay.start(stopSignals, interrupt);
-        var service = new SupervisedService(registration, client, ttl.duration(), terminal)) {
+        var service =
+            new SupervisedService(registration, client, client.host(), ttl.duration(), terminal)) {
       service.register();
       recordUse(client);
       warnAboutUnusedFlags(terminal);

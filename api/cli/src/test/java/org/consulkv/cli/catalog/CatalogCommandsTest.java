@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
-import org.consulkv.cli.rollout.Publication;
-import org.consulkv.cli.rollout.Revision;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.Revision;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

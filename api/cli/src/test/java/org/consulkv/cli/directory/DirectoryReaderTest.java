@@ -18,6 +18,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.directory.Exclusions;
 import org.consulkv.process.CommandError;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;

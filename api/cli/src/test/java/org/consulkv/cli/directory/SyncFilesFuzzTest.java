@@ -3,6 +3,7 @@ package org.consulkv.cli.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.consulkv.directory.RelativeNames;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;

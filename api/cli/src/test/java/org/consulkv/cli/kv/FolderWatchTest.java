@@ -8,7 +8,8 @@ import java.util.List;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.directory.Exclusions;
+import org.consulkv.directory.Exclusions;
+import org.consulkv.folder.FolderWatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

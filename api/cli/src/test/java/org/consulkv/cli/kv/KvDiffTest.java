@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.folder.LineDiff;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

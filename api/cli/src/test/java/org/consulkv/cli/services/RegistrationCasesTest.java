@@ -12,6 +12,9 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Placement;
+import org.consulkv.supervisor.ServiceRegistration;
+import org.consulkv.supervisor.SupervisedService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -30,6 +33,7 @@ class RegistrationCasesTest {
       new SupervisedService(
           new ServiceRegistration(client, new JsonObject().put("ID", "a"), TTL, Placement.DEFAULT),
           client,
+          "localhost",
           TTL,
           new Terminal(Map.of(), InputStream.nullInputStream(), output, output));
 

@@ -13,6 +13,8 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Token;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.supervisor.Placement;
+import org.consulkv.supervisor.ServiceRegistration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

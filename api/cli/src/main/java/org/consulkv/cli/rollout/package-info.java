@@ -1,6 +1,0 @@
-/// Changes of configuration that check their effect: what an instance publishes about its
-/// configuration, and the waves in which instances load a change.
-@NullMarked
-package org.consulkv.cli.rollout;
-
-import org.jspecify.annotations.NullMarked;

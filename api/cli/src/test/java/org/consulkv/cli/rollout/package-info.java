@@ -1,5 +1,0 @@
-/// Tests of the waves of a rollout, and of the verdict of a guard.
-@NullMarked
-package org.consulkv.cli.rollout;
-
-import org.jspecify.annotations.NullMarked;

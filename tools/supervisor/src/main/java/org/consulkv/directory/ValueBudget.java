@@ -1,0 +1,30 @@
+package org.consulkv.directory;
+
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.process.CommandError;
+
+/// Limits the files, or the keys, that a sync holds in memory to a third of the heap.
+///
+/// Threading: confined to one thread.
+public final class ValueBudget {
+  /// An estimate for the objects and map entries of one name.
+  private static final int ENTRY_BYTES = 400;
+
+  private final Account memory = new Account(MemoryPlan.PROCESS.commandDataBytes());
+
+  /// @param origin the file or prefix, for the error
+  /// @throws CommandError if the limit is exceeded
+  public void charge(String origin, String name, long valueBytes) {
+    memory.add(CallerId.SYSTEM, ENTRY_BYTES + name.length() + valueBytes);
+    if (memory.isExceeded()) {
+      throw new CommandError(
+          "Error! "
+              + origin
+              + ": the data needs more than "
+              + (memory.limitBytes() >> 20)
+              + " MiB of memory. Sync less at a time, or raise -Xmx in CONSUL_JAVA_OPTS.");
+    }
+  }
+}

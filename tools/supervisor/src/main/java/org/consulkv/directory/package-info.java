@@ -1,0 +1,5 @@
+/// Writes keys as the files of a directory, in place or all at once.
+@NullMarked
+package org.consulkv.directory;
+
+import org.jspecify.annotations.NullMarked;

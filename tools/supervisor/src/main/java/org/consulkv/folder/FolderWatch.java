@@ -1,0 +1,161 @@
+package org.consulkv.folder;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.consulkv.base.digest.Sha256;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.directory.Exclusions;
+import org.consulkv.directory.RelativeNames;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.rollout.Revision;
+import org.jspecify.annotations.Nullable;
+
+/// Follows a folder of keys for somebody who keeps it as files.
+///
+/// It never returns a folder that is empty, or of which the token may read only a part. That is
+/// what a lost permission and a server without data look like, and the files must outlive both.
+///
+/// Threading: one thread at a time. Only a virtual thread can be interrupted during a request.
+public final class FolderWatch {
+
+  /// The name of the key with which a writer makes readers skip their waves.
+  public static final String URGENT = ".now";
+
+  /// Bounds how long a cluster with lower indexes, which has replaced the former one, is unnoticed.
+  private static final Duration WAIT = Duration.ofSeconds(30);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final int VERSION_BYTES = 6;
+
+  /// The keys at one index.
+  ///
+  /// @param files the values by the names of the keys without the prefix; never empty
+  /// @param isUrgent whether the last write has changed the key [#URGENT]
+  public record Keys(Revision revision, Map<String, byte[]> files, boolean isUrgent) {}
+
+  private final Transport client;
+  private final String prefix;
+  private final Exclusions exclusions;
+  private final Consumer<String> notices;
+  private @Nullable Revision last;
+  private Map<String, Long> modifyIndexes = Map.of();
+  private String cursor = "";
+  private String problem = "";
+
+  /// @param prefix from [#folder]
+  /// @param notices gets a line when a problem begins, changes or ends
+  public FolderWatch(
+      Transport client, String prefix, Exclusions exclusions, Consumer<String> notices) {
+    this.client = client;
+    this.prefix = prefix;
+    this.exclusions = exclusions;
+    this.notices = notices;
+  }
+
+  /// Ends the prefix with a slash, so that `app` does not include `apple`.
+  ///
+  /// @throws CommandError if it has an unsafe part
+  public static String folder(String prefix) {
+    if (prefix.isEmpty()) {
+      return prefix;
+    }
+    String name = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
+    Optional<String> problem = RelativeNames.problem(name);
+    if (problem.isPresent()) {
+      throw new CommandError("Error! PREFIX " + problem.get());
+    }
+    return name + "/";
+  }
+
+  /// Returns the keys as soon as they differ from those that it has returned last. It waits out all
+  /// errors.
+  public Keys next() throws InterruptedException {
+    while (true) {
+      Revision before = last;
+      try {
+        Keys keys = read();
+        report("");
+        if (!keys.revision().equals(before)) {
+          return keys;
+        }
+      } catch (ClientError e) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        report(e.text());
+        RetryDelay.REAL.beforeRetry(RETRY, e);
+      } catch (CommandError e) {
+        report(String.valueOf(e.getMessage()));
+        RetryDelay.REAL.pause(cursor.isEmpty() ? RETRY : Duration.ZERO);
+      }
+    }
+  }
+
+  private void report(String newer) {
+    if (!newer.equals(problem)) {
+      problem = newer;
+      notices.accept(
+          newer.isEmpty()
+              ? "The keys under \"" + prefix + "\" can be read again"
+              : "The files stay as they are: " + newer);
+    }
+  }
+
+  /// Sends one request. It waits for a change, unless it is the first or follows an error.
+  ///
+  /// @throws ClientError if the request fails
+  /// @throws CommandError if the folder is empty, too large, or partly hidden
+  public Keys read() {
+    String after = cursor;
+    cursor = "";
+    Transport limited = client.withTimeout(after.isEmpty() ? TIMEOUT : WAIT.plus(TIMEOUT));
+    Request request = SyncedPrefix.request(limited, prefix);
+    request.paramIfGiven("index", after);
+    request.paramIf(!after.isEmpty(), "wait", GoDuration.format(WAIT));
+    SyncedPrefix keys = SyncedPrefix.read(request, prefix);
+    if (keys.filtered()) {
+      throw new CommandError("The token may not read all keys under \"" + prefix + "\"");
+    }
+    long index = Response.parseIndex(keys.index());
+    cursor = Long.toString(Math.max(1, index));
+    var files = new TreeMap<>(keys.values());
+    files.keySet().removeIf(name -> name.equals(URGENT) || exclusions.contains(name));
+    if (files.isEmpty()) {
+      throw new CommandError(
+          "There are no keys under \"" + prefix + "\", or the token may not read them");
+    }
+    // The index of a folder also rises when the servers remove tombstones of any keys. That is no
+    // write: as one, it would give a rollout that has stopped a new canary.
+    String version = version(files);
+    if (last == null
+        || !last.version().equals(version)
+        || !modifyIndexes.equals(keys.modifyIndexes())) {
+      last = new Revision(version, index);
+      modifyIndexes = keys.modifyIndexes();
+    }
+    return new Keys(last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index());
+  }
+
+  private static String version(SortedMap<String, byte[]> files) {
+    MessageDigest digest = Sha256.newDigest();
+    files.forEach((name, value) -> {
+      digest.update((name.length() + ":" + value.length + ":" + name).getBytes(UTF_8));
+      digest.update(value);
+    });
+    return HexFormat.of().formatHex(digest.digest(), 0, VERSION_BYTES);
+  }
+}

@@ -1,0 +1,84 @@
+package org.consulkv.folder;
+
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// An entry of the key-value store, as returned by the HTTP API.
+///
+/// @param base64 the encoded value
+/// @param flags unsigned
+/// @param session the id of the session that holds the lock; empty if there is none
+/// @param ttl empty if there is none, or the request did not ask for details
+/// @param health null if the key has no checks, or the request did not ask for details
+public record KvPair(
+    String key,
+    String base64,
+    long flags,
+    long lockIndex,
+    String session,
+    long createIndex,
+    long modifyIndex,
+    String ttl,
+    @Nullable JsonObject health) {
+
+  public static final int NOT_FOUND = 404;
+  private static final int OK = 200;
+
+  /// The decoded value.
+  public byte[] value() {
+    return Base64.getDecoder().decode(base64);
+  }
+
+  /// The remaining elements of a response with the status 200 or 404, read on demand.
+  public static Iterator<Object> elements(Response response) {
+    return new Iterator<>() {
+      private @Nullable Object ahead =
+          response.status() == NOT_FOUND ? null : response.nextElement();
+
+      @Override
+      public boolean hasNext() {
+        return ahead != null;
+      }
+
+      @Override
+      public Object next() {
+        Object element = ahead;
+        if (element == null) {
+          throw new NoSuchElementException();
+        }
+        ahead = response.nextElement();
+        return element;
+      }
+    };
+  }
+
+  /// Reads the next entry of a response with the status 200 or 404; null after the last one.
+  public static @Nullable KvPair next(Response response) {
+    if (response.status() == NOT_FOUND || !(response.nextElement() instanceof JsonObject entry)) {
+      return null;
+    }
+    return new KvPair(
+        entry.text("Key"),
+        entry.text("Value"),
+        entry.number("Flags"),
+        entry.number("LockIndex"),
+        entry.text("Session"),
+        entry.number("CreateIndex"),
+        entry.number("ModifyIndex"),
+        entry.text("TTL"),
+        entry.get("Health") instanceof JsonObject health ? health : null);
+  }
+
+  /// Accepts the statuses 200 and 404. The error for any other includes the agent's explanation.
+  public static Response orExplained(Response response) {
+    response.expect(OK, NOT_FOUND);
+    if (response.status() == NOT_FOUND) {
+      response.close();
+    }
+    return response;
+  }
+}

@@ -1,0 +1,174 @@
+package org.consulkv.folder;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.consulkv.directory.ValueBudget;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
+
+/// The keys of a folder at one index, by their names without the prefix.
+///
+/// @param prefix empty, or ends with a slash
+/// @param filtered whether there are keys that the token may not read
+public record SyncedPrefix(
+    String prefix,
+    String index,
+    boolean filtered,
+    Map<String, byte[]> values,
+    Map<String, Long> flags,
+    Map<String, Long> modifyIndexes) {
+
+  private static final int CONFLICT = 409;
+  private static final int TOO_LARGE = 413;
+
+  public static SyncedPrefix read(Transport client, String prefix) {
+    return read(request(client, prefix), prefix);
+  }
+
+  public static Request request(Transport client, String prefix) {
+    return client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
+  }
+
+  /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
+  static SyncedPrefix read(Request request, String prefix) {
+    try (Response response = KvPair.orExplained(request.send())) {
+      String index = response.header("X-Consul-Index");
+      if (index.isEmpty()) {
+        throw new ClientError("the list of keys has no X-Consul-Index");
+      }
+      Map<String, byte[]> values = new HashMap<>();
+      var budget = new ValueBudget();
+      Map<String, Long> flags = new HashMap<>();
+      Map<String, Long> modifyIndexes = new HashMap<>();
+      for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
+        if (!pair.key().startsWith(prefix)) {
+          throw new ClientError("the list contains a key outside " + prefix);
+        }
+        if (!pair.key().endsWith("/") || !pair.base64().isEmpty()) {
+          String name = pair.key().substring(prefix.length());
+          byte[] value = pair.value();
+          budget.charge(prefix, name, value.length);
+          if (values.put(name, value) != null) {
+            throw new CommandError(
+                "Error! Several keys are listed as \""
+                    + pair.key()
+                    + "\", because their names are not UTF-8. Rename them.");
+          }
+          flags.put(name, pair.flags());
+          modifyIndexes.put(name, pair.modifyIndex());
+        }
+      }
+      boolean filtered = response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
+      return new SyncedPrefix(prefix, index, filtered, values, flags, modifyIndexes);
+    }
+  }
+
+  /// Applies all changes at one index, and returns it. Keys keep their flags.
+  ///
+  /// @throws CommandError if a key has changed since the expected index
+  public long apply(
+      Transport client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
+    return tryApply(client, plan, expectedIndex, message, breaksLocks)
+        .orElseThrow(() ->
+            new CommandError(
+                "Error! Keys under \""
+                    + prefix
+                    + "\" have changed since index "
+                    + expectedIndex
+                    + ". Nothing was written; make a new plan."));
+  }
+
+  /// As [#apply], but returns empty if a key has changed.
+  public OptionalLong tryApply(
+      Transport client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
+    Request request =
+        client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
+    request.paramIfGiven("message", message);
+    request.paramIf(breaksLocks, "break-locks", "");
+    try (Response response = withBody(request, plan).send()) {
+      if (response.status() == CONFLICT && !response.hasKind(FailureKind.LOCKED)) {
+        return OptionalLong.empty();
+      }
+      if (response.status() == TOO_LARGE) {
+        throw new ClientError(response.unexpected().text() + largestValue(plan));
+      }
+      response.expect(200);
+      JsonObject result = response.requiredObject();
+      return OptionalLong.of(result.number("Index"));
+    }
+  }
+
+  /// The server may stop reading before it knows the key whose value is too large.
+  private String largestValue(SyncPlan plan) {
+    return plan.writes().entrySet().stream()
+        .max(Comparator.comparingInt(write -> write.getValue().length))
+        .map(write ->
+            "; the largest value is "
+                + prefix
+                + write.getKey()
+                + " with "
+                + write.getValue().length
+                + " bytes")
+        .orElse("");
+  }
+
+  /// Encodes one key at a time while it is sent, so that the body takes no memory.
+  @SuppressWarnings("JdkObsolete") // SequenceInputStream takes no Iterator.
+  private Request withBody(Request request, SyncPlan plan) {
+    List<String> names = List.copyOf(plan.writes().keySet());
+    long length = 0;
+    for (int i = 0; i <= names.size(); i++) {
+      length += part(plan, names, i).length;
+    }
+    Supplier<Enumeration<InputStream>> parts =
+        () ->
+            new Enumeration<>() {
+              private int next;
+
+              @Override
+              public boolean hasMoreElements() {
+                return next <= names.size();
+              }
+
+              @Override
+              public InputStream nextElement() {
+                return new ByteArrayInputStream(part(plan, names, next++));
+              }
+            };
+    return request.body(() -> new SequenceInputStream(parts.get()), length);
+  }
+
+  /// Returns the JSON of one written key or, after the last one, of the deletions.
+  private byte[] part(SyncPlan plan, List<String> names, int position) {
+    String start = position == 0 ? "{\"Set\":[" : "";
+    if (position == names.size()) {
+      String deleted = JsonWriter.compact(plan.deletions().stream().map(prefix::concat).toList());
+      return (start + "],\"Delete\":" + deleted + "}").getBytes(UTF_8);
+    }
+    String name = names.get(position);
+    JsonObject entry =
+        new JsonObject()
+            .put("Key", prefix + name)
+            .put("Value", Base64.getEncoder().encodeToString(plan.writes().get(name)))
+            .put("Flags", (long) flags.getOrDefault(name, 0L));
+    return ((position == 0 ? start : ",") + JsonWriter.compact(entry)).getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,97 @@
+package org.consulkv.rollout;
+
+import java.util.List;
+import org.consulkv.ports.RestartReason;
+import org.consulkv.ports.StartingOutput;
+import org.consulkv.process.NodeNames;
+import org.consulkv.protocol.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// An instance of a service, as a rollout sees it.
+///
+/// @param createIndex that of its registration
+/// @param problem the name and output of the check that decides the state; empty if it passes
+/// @param publication null if it does not publish its configuration
+public record Instance(
+    String node,
+    String id,
+    long createIndex,
+    State state,
+    String problem,
+    @Nullable Publication publication) {
+
+  /// Of the states of an instance's checks, the last in this list is the state of the instance.
+  private static final List<State> PRECEDENCE =
+      List.of(State.PASSING, State.WARNING, State.STARTING, State.FAILING, State.MAINTENANCE);
+
+  /// The health of an instance.
+  public enum State {
+    PASSING,
+    WARNING,
+
+    /// Its program starts, or restarts for a change. It will soon be in another state.
+    STARTING,
+
+    /// An operator has taken it or its node out of discovery.
+    MAINTENANCE,
+    FAILING
+  }
+
+  /// Names the instance in messages. It is unique in a service.
+  public String name() {
+    return NodeNames.isVirtual(node) ? id : id + " on " + node;
+  }
+
+  /// Reads an element of `/v1/health/service/NAME`.
+  public static Instance of(JsonObject entry) {
+    JsonObject service = entry.object("Service");
+    String id = service.text("ID");
+    List<JsonObject> checks = entry.objects("Checks");
+    boolean restarts = checks.stream().anyMatch(Instance::isRestart);
+    State state = State.PASSING;
+    String problem = "";
+    Publication publication = null;
+    for (JsonObject check : checks) {
+      if (check.text("CheckID").equals(Publication.checkId(id))) {
+        publication = Publication.parse(check.text("Notes")).orElse(null);
+      }
+      State own = state(check, id, restarts);
+      if (PRECEDENCE.indexOf(own) > PRECEDENCE.indexOf(state)) {
+        state = own;
+        String output = check.text("Output").isBlank() ? check.text("Notes") : check.text("Output");
+        problem = check.text("Name") + ": " + output.strip();
+      }
+    }
+    String node = entry.object("Node").text("Node");
+    return new Instance(node, id, service.number("CreateIndex"), state, problem, publication);
+  }
+
+  /// Whether a check is the maintenance mode of a restart for a change.
+  public static boolean isRestart(JsonObject check) {
+    return isMaintenance(check) && RestartReason.matches(check.text("Notes"));
+  }
+
+  /// Whether a check stands for the maintenance mode of an instance or a node.
+  public static boolean isMaintenance(JsonObject check) {
+    String id = check.text("CheckID");
+    return id.startsWith("_service_maintenance:") || id.equals("_node_maintenance");
+  }
+
+  /// During a restart the probes of the program fail, which means nothing. The check of the process
+  /// and those of the node still show whether a process is there to finish the restart.
+  private static State state(JsonObject check, String serviceId, boolean restarts) {
+    if (isMaintenance(check)) {
+      return isRestart(check) ? State.STARTING : State.MAINTENANCE;
+    }
+    boolean isProbe =
+        !check.text("ServiceID").isEmpty() && !check.text("CheckID").equals("service:" + serviceId);
+    return switch (check.text("Status")) {
+      case "passing" -> State.PASSING;
+      case "warning" -> State.WARNING;
+      default ->
+          (restarts && isProbe) || StartingOutput.matches(check.text("Output"))
+              ? State.STARTING
+              : State.FAILING;
+    };
+  }
+}

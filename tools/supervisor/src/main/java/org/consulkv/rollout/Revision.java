@@ -1,0 +1,13 @@
+package org.consulkv.rollout;
+
+/// The keys of a folder after one write.
+///
+/// @param version a digest of the names and values, so equal files have equal versions
+/// @param index the `X-Consul-Index` of the folder; 0 for files of an earlier process
+public record Revision(String version, long index) {
+
+  /// Whether this has the files of the other revision, and is not from an earlier write of them.
+  boolean covers(Revision other) {
+    return version.equals(other.version) && index >= other.index;
+  }
+}

@@ -1,0 +1,86 @@
+package org.consulkv.rollout;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.retry.RetryDelay;
+
+/// Shows a [Turn] the instances of its service whenever they change.
+public final class TurnWatch {
+  /// Bounds the time after which a lost cluster is noticed.
+  private static final Duration WAIT = Duration.ofSeconds(10);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// Each instance that loads a change wakes all that wait, and each of those reads the whole list.
+  /// A pause that grows with the list bounds the load on the leader.
+  private static final Duration PAUSE_PER_INSTANCE = Duration.ofMillis(2);
+
+  private static final int MAX_PAUSES = 1000;
+
+  private TurnWatch() {}
+
+  /// Blocks until the turn starts or is ruled out, and retries all errors. Only a virtual thread
+  /// can be interrupted during a request.
+  ///
+  /// @param reasons gets the reason for waiting whenever it changes
+  public static Turn.Verdict await(
+      Turn turn, Transport client, String service, Consumer<String> reasons)
+      throws InterruptedException {
+    String said = "";
+    long index = 0;
+    Duration wait = WAIT;
+    while (true) {
+      String reason;
+      ClientError error = null;
+      Duration pause = Duration.ZERO;
+      try {
+        InstanceList list = InstanceList.read(client, service, index, wait);
+        index = Math.max(1, list.index());
+        pause = PAUSE_PER_INSTANCE.multipliedBy(Math.min(list.instances().size(), MAX_PAUSES));
+        switch (decide(turn, list)) {
+          case Turn.Verdict verdict -> {
+            return verdict;
+          }
+          case Turn.Wait waiting -> {
+            reason = waiting.reason();
+            wait =
+                Collections.min(
+                    List.of(Objects.requireNonNullElse(waiting.remaining(), WAIT), WAIT));
+          }
+        }
+      } catch (ClientError e) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        turn.loseSight();
+        index = 0;
+        error = e;
+        reason = "the instances of the service cannot be read: " + e.text();
+      }
+      if (!reason.equals(said)) {
+        said = reason;
+        reasons.accept(reason);
+      }
+      if (error != null) {
+        RetryDelay.REAL.beforeRetry(RETRY, error);
+      } else {
+        RetryDelay.REAL.pause(pause);
+      }
+    }
+  }
+
+  /// With a part of the list, each instance could take itself for the canary.
+  private static Turn.Decision decide(Turn turn, InstanceList list) {
+    if (list.isFiltered()) {
+      turn.loseSight();
+      return new Turn.Wait(
+          "the token may not read all instances of the service. Give it node:read", null);
+    }
+    return turn.observe(list.instances(), System.nanoTime());
+  }
+}

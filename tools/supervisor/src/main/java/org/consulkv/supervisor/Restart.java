@@ -1,0 +1,111 @@
+package org.consulkv.supervisor;
+
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.ports.RestartReason;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.rollout.Instance;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps an instance out of discovery while its program restarts, and reports when that is ready.
+///
+/// It uses maintenance mode, which leaves the registration and the presence as they are, and covers
+/// the probes that fail meanwhile. It never ends the maintenance of an operator.
+///
+/// A process that is killed during a restart leaves that maintenance behind. An agent ends it with
+/// the next registration. An agentless instance keeps it, so the next process finishes the restart.
+///
+/// Threading: confined to the command's thread.
+public final class Restart {
+
+  /// The checks must pass in two reads this far apart. An agent has then sent the last result to
+  /// the catalog, so no reader sees a failure when the maintenance ends.
+  private static final Duration SETTLING = Duration.ofMillis(500);
+
+  /// The times of a restart, from the options of the same names.
+  ///
+  /// @param port null if the program counts as ready at once
+  public record Timing(
+      @Nullable ServicePort port, Duration grace, Duration drain, Duration killAfter) {}
+
+  private final ServiceRegistration registration;
+  private final Timing timing;
+  private long startNanos = System.nanoTime();
+  private long checkedNanos = startNanos;
+  private boolean listens;
+  private boolean isRestarted;
+  private boolean drains;
+  private boolean hasPassed;
+  private boolean hasLookedForLeftover;
+
+  Restart(ServiceRegistration registration, Timing timing) {
+    this.registration = registration;
+    this.timing = timing;
+  }
+
+  /// Takes the instance out of discovery.
+  ///
+  /// @throws ClientError if it may still be listed
+  void drain() {
+    drains = true;
+    hasPassed = false;
+    if (registration.checks().stream().noneMatch(Instance::isMaintenance)) {
+      registration.setMaintenance(true, RestartReason.TEXT);
+    }
+  }
+
+  /// Tells that the program has just been started again.
+  void started() {
+    startNanos = System.nanoTime();
+    listens = false;
+    isRestarted = true;
+  }
+
+  /// Whether the program has opened its port since its start.
+  boolean listens() {
+    ServicePort port = timing.port();
+    listens = listens || port == null || port.isOpen();
+    return listens;
+  }
+
+  /// Whether the time that the program has for its start is over.
+  boolean isOverdue() {
+    return System.nanoTime() - startNanos > timing.grace().toNanos();
+  }
+
+  /// Whether the program was started again, and has not opened its port in time.
+  boolean hasFailed() {
+    return isRestarted && isOverdue() && !listens();
+  }
+
+  /// Whether [#finishWhenReady] has work left.
+  boolean isInProgress() {
+    return drains;
+  }
+
+  /// Returns the instance to discovery if its checks pass, or if they have had their time and shall
+  /// now show a failure. It never does while the port is closed, which no check may notice.
+  ///
+  /// @throws ClientError if it must be called again
+  void finishWhenReady() {
+    if (!hasLookedForLeftover && registration.isAgentless()) {
+      drains |= registration.checks().stream().anyMatch(Instance::isRestart);
+      hasLookedForLeftover = true;
+    }
+    if (!drains || System.nanoTime() - checkedNanos < SETTLING.toNanos() || !listens()) {
+      return;
+    }
+    checkedNanos = System.nanoTime();
+    List<JsonObject> checks = registration.checks();
+    boolean passes =
+        checks.stream()
+            .allMatch(it -> Instance.isMaintenance(it) || !it.text("Status").equals("critical"));
+    if ((passes && hasPassed) || isOverdue()) {
+      if (checks.stream().anyMatch(Instance::isRestart)) {
+        registration.setMaintenance(false, "");
+      }
+      drains = false;
+    }
+    hasPassed = passes;
+  }
+}
