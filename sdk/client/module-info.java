@@ -5,5 +5,4 @@ module org.consulkv.client {
   requires transitive java.net.http;
   requires static transitive org.jspecify;
   requires org.consulkv.protocol;
-  requires com.fasterxml.jackson.core;
 }

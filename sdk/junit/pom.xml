@@ -86,7 +86,7 @@
             <configuration>
               <outputDirectory>${project.build.outputDirectory}/META-INF/consul-kv-agent</outputDirectory>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>consul-kv-client</excludeArtifactIds>
+              <excludeArtifactIds>consul-kv-client,consul-kv-protocol</excludeArtifactIds>
               <!-- So that a new version replaces the file of an earlier build. -->
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>

@@ -1,6 +1,5 @@
 package org.consulkv.client;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.protocol.json.JsonError;
 
 /// One setting, as each folder of a configuration has it. Its parts are either the keys below it or
 /// the contents of its value: JSON, or a list with commas. The type that is bound decides whether a
@@ -88,7 +88,7 @@ record ConfigNode(String key, List<Layer> layers) {
         Json.members(value)
             .forEach((name, text) -> members.put(name, ofValue(folder + name, text)));
         return members;
-      } catch (IOException e) {
+      } catch (JsonError e) {
         throw new IllegalArgumentException("the value of " + key + " is not valid JSON");
       }
     }

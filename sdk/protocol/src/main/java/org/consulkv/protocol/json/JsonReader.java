@@ -45,8 +45,9 @@ public final class JsonReader {
     return value;
   }
 
-  /// A value with the line on which it starts. Its fields or elements are located, too.
-  public record Located(int line, @Nullable Object value) {}
+  /// A value with the line on which it starts, and the range of its bytes. Its fields or elements
+  /// are located, too.
+  public record Located(int line, int start, @Nullable Object value, int end) {}
 
   /// Reads a file that a person wrote: keeps the lines, and refuses duplicate names.
   ///
@@ -133,7 +134,7 @@ public final class JsonReader {
     if (entries++ > maxEntries) { // the outermost value is no entry
       throw new JsonError("more than " + maxEntries + " entries", line);
     }
-    return new Located(line, value());
+    return new Located(line, next, value(), next);
   }
 
   private @Nullable Object value() {
