@@ -23,12 +23,12 @@ class DocumentationTest {
 
   /// A package. The names of most other modules also begin keys, calls or file names.
   private static final Pattern PACKAGE =
-      Pattern.compile("`((?:http|server|cli|interop)(?:\\.[a-z]+)+)`");
+      Pattern.compile("`((?:http|server|cli|interop|protocol)(?:\\.[a-z]+)+)`");
 
   /// A path in the repository. `agent/` and `app/` also begin names of scenarios and keys.
   private static final Pattern PATH =
       Pattern.compile(
-          "(?<![\\w/.-])(?:core|api|extensions|sdk|tests|docs|examples|app/src|\\.ci)/[\\w./-]*[\\w/](?![\\w./-]*[*<])");
+          "(?<![\\w/.-])(?:core|api|extensions|sdk|tools|tests|docs|examples|app/src|\\.ci)/[\\w./-]*[\\w/](?![\\w./-]*[*<])");
 
   /// The modules that a Maven command selects.
   private static final Pattern MODULES = Pattern.compile(" -pl ([a-z][a-z/,-]*)");

@@ -21,8 +21,8 @@ class ModuleDependenciesTest {
 
   /// The rule covers every scope, and dependencies through other modules such as `testkit`.
   @Test
-  void coreAgentAndApiDependOnNoExtension() {
-    assertThat(Repository.projects().filter(module -> isIn(module, "core", "agent", "api")))
+  void coreAgentApiAndToolsDependOnNoExtension() {
+    assertThat(Repository.projects().filter(module -> isIn(module, "core", "agent", "api", "tools")))
         .isNotEmpty()
         .allSatisfy(module ->
             assertThat(extensionsBelow(module))
@@ -49,6 +49,19 @@ class ModuleDependenciesTest {
             modulesBelow(embedded).stream()
                 .map(
                     module -> Pom.of(module).artifactId().replaceAll("^consul-kv-(consul-)?|-", ""))
+                .toList());
+  }
+
+  /// A missing export would fail only at run time, on the module path.
+  @Test
+  void theProtocolsAreExportedToTheClientAlone() throws IOException {
+    Path protocol = Repository.module("protocol");
+    String descriptor = Files.readString(protocol.resolve("module-info.java"));
+    assertThat(descriptor.replaceAll("\\s+", " "))
+        .contains(
+            Repository.filesUnder(protocol.resolve("src/main"), "package-info.java")
+                .map(file -> file.getName(file.getNameCount() - 2))
+                .map(name -> "exports org.consulkv.protocol." + name + " to org.consulkv.client;")
                 .toList());
   }
 
