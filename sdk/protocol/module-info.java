@@ -6,8 +6,8 @@ module org.consulkv.protocol {
       org.consulkv.client;
   exports org.consulkv.protocol.retry to
       org.consulkv.client;
+  exports org.consulkv.protocol.watch to
+      org.consulkv.client;
 
   requires static org.jspecify;
-
-  exports org.consulkv.protocol.watch;
 }

@@ -22,7 +22,8 @@ class ModuleDependenciesTest {
   /// The rule covers every scope, and dependencies through other modules such as `testkit`.
   @Test
   void coreAgentApiAndToolsDependOnNoExtension() {
-    assertThat(Repository.projects().filter(module -> isIn(module, "core", "agent", "api", "tools")))
+    assertThat(
+            Repository.projects().filter(module -> isIn(module, "core", "agent", "api", "tools")))
         .isNotEmpty()
         .allSatisfy(module ->
             assertThat(extensionsBelow(module))
