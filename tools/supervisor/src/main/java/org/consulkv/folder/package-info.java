@@ -1,4 +1,4 @@
-/// Reads, follows and writes a folder of keys as a whole.
+/// Reads, follows and writes keys, and whole folders of them.
 @NullMarked
 package org.consulkv.folder;
 

@@ -16,6 +16,7 @@ import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.OptionOrder;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.process.ShellWords;
 import org.jspecify.annotations.Nullable;
 
 /// A command with its flags and help. The constructor declares the flags. An object runs only once.

@@ -6,6 +6,7 @@ import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.Response;
 
 /// Says on standard error where the leader has saved the data that a command has destroyed, and how

@@ -1,9 +1,5 @@
 package org.consulkv.cli.demo;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,11 +7,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.demo.ControlPort;
+import org.consulkv.demo.DemoCluster;
+import org.consulkv.demo.Supervisor;
+import org.consulkv.demo.Topology;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
@@ -25,13 +29,10 @@ import org.consulkv.process.InterruptHandler;
 /// Threading: the command's thread starts the cluster and waits for an interrupt. Threads of the
 /// HTTP server cause the faults. The shutdown hook stops the processes.
 public final class Demo extends Command {
-  /// The header that distinguishes the supervisor from another program on its port.
-  static final String MARKER = "X-Consul-Demo";
-
   /// The path by which the user has started the launcher, which sets this property.
   private static final String LAUNCHER = System.getProperty("consul.launcher", "consul");
 
-  private final Flag offset = Topology.declareOffset(flags);
+  private final Flag offset = declareOffset(flags);
 
   @Override
   public CommandHelp describe() {
@@ -57,7 +58,7 @@ public final class Demo extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    Topology topology = Topology.of(offset);
+    Topology topology = Topology.of(offset.number());
     topology.requireFreePorts();
     try (var interrupt = InterruptHandler.watch(Duration.ofSeconds(30));
         var supervisor = new Supervisor(topology, Path.of(LAUNCHER), terminal.environment())) {
@@ -82,52 +83,25 @@ public final class Demo extends Command {
   private static void serve(
       Topology topology, Supervisor supervisor, InterruptHandler interrupt, Terminal terminal)
       throws IOException, InterruptedException {
-    // Bound at once, so that a fault that is requested during the start waits for its end.
-    HttpServer control = listen(topology.controlPort());
-    try {
-      var cluster = new DemoCluster(topology, supervisor);
+    var cluster = new DemoCluster(topology, supervisor, Demo::clientOf, program());
+    try (var control = new ControlPort(topology)) {
       terminal.print("Starting three servers, a client agent and three instances of web ...");
       cluster.start();
-      control.createContext("/", exchange -> causeFault(cluster, exchange));
-      control.setExecutor(Thread::startVirtualThread);
-      control.start();
+      control.serve(cluster);
       terminal.print(welcome(topology, supervisor.directory(), terminal));
       interrupt.interrupted().join();
-    } finally {
-      control.stop(0);
     }
   }
 
-  static HttpServer listen(int port) throws IOException {
-    return HttpServer.create(Topology.address(port), 0);
+  static Flag declareOffset(FlagSet flags) {
+    return flags.declare(
+        "port-offset", FlagKind.UINT, "0", "Number that is added to all ports of the demo");
   }
 
-  /// Handles `PUT /kill/NAME` and `PUT /restart/NAME`. Browsers do not let other sites send a PUT.
-  private static void causeFault(DemoCluster cluster, HttpExchange exchange) throws IOException {
-    String path = exchange.getRequestURI().getPath();
-    String name = path.substring(path.indexOf('/', 1) + 1);
-    if (!exchange.getRequestMethod().equals("PUT") || !path.matches("(?s)/(kill|restart)/.*")) {
-      respond(exchange, 404, "This port is for consul demo kill and consul demo restart.");
-      return;
-    }
-    try {
-      String report = path.startsWith("/kill/") ? cluster.kill(name) : cluster.restart(name);
-      respond(exchange, 200, report);
-    } catch (CommandError e) {
-      respond(exchange, 409, e.text());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  static void respond(HttpExchange exchange, int status, String line) throws IOException {
-    try (exchange) {
-      byte[] body = (line + "\n").getBytes(UTF_8);
-      exchange.getResponseHeaders().set(MARKER, "true");
-      exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-      exchange.sendResponseHeaders(status, body.length);
-      exchange.getResponseBody().write(body);
-    }
+  /// Returns a client that ignores the user's `CONSUL_HTTP_ADDR` and token, which are meant for
+  /// another cluster.
+  static Client clientOf(int port) {
+    return new Client(ClientConfig.of(Topology.HOST + ":" + port));
   }
 
   private static String welcome(Topology topology, Path directory, Terminal terminal) {

@@ -7,6 +7,8 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.demo.ControlPort;
+import org.consulkv.demo.Topology;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
@@ -22,7 +24,7 @@ public final class DemoFault extends Command {
   private static final String NAMES =
       "NAME is leader, server-1 to server-3, client, or web-1 to web-3.";
 
-  private final Flag offset = Topology.declareOffset(flags);
+  private final Flag offset = Demo.declareOffset(flags);
   private final String verb;
 
   /// @param verb `kill` or `restart`
@@ -69,16 +71,16 @@ public final class DemoFault extends Command {
       throw new CommandError("Missing NAME argument. " + NAMES);
     }
     refuseSecondArgument(arguments);
-    Topology topology = Topology.of(offset);
+    Topology topology = Topology.of(offset.number());
     String path = "/" + verb + "/" + PercentEncoding.segment(arguments.getFirst());
     String reason = "another program answers there";
     try (Response response =
-        Topology.clientOf(topology.controlPort())
+        Demo.clientOf(topology.controlPort())
             .withTimeout(TIMEOUT)
             .toOtherServer()
             .put(path)
             .send()) {
-      if (!response.header(Demo.MARKER).isEmpty()) {
+      if (!response.header(ControlPort.MARKER).isEmpty()) {
         String report = response.text().strip();
         if (response.status() != 200) {
           return terminal.fail(report);

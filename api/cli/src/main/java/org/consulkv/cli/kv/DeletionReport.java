@@ -114,7 +114,8 @@ final class DeletionReport {
     }
     terminal.hint(
         isInHistory
-            ? "To undo it, " + KvRollback.instruction(flags, "-recurse -at=" + point, prefix)
+            ? "To undo it, "
+                + KvRollback.commandLines(flags).rollback("-recurse -at=" + point, prefix)
             : "The key history does not have these keys. To restore them from a backup, pass the"
                 + " output of \"consul kv export -snapshot=FILE PREFIX\" to \"consul kv"
                 + " import\".");

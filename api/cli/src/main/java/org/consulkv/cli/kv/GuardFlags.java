@@ -6,6 +6,9 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.guard.Guard;
+import org.consulkv.guard.GuardedServices;
+import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 
 /// The flags with which a write is undone if it harms a service.
@@ -67,7 +70,7 @@ final class GuardFlags {
   /// See [Guard#run].
   long run(GuardedWrite write, Client client, Terminal terminal) {
     List<String> names = services.all().stream().distinct().toList();
-    return new Guard(write, client, flags, terminal)
+    return new Guard(write, client, KvRollback.commandLines(flags), terminal)
         .run(new GuardedServices(client, names, bake.duration(), terminal));
   }
 }

@@ -8,6 +8,7 @@ import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;

@@ -6,12 +6,13 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.SafetySnapshotNote;
-import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.folder.KvPair;
+import org.consulkv.folder.KvWrite;
 import org.consulkv.process.ExitCode;
+import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -26,7 +27,7 @@ public final class KvDelete extends ClientCommand {
   private final Flag recurse =
       flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
-  private final Flag message = KvWrite.messageFlag(flags);
+  private final Flag message = MessageFlag.declare(flags);
 
   public KvDelete() {
     super(RequestScope.NAMESPACE, "Error! Failed deleting");

@@ -9,13 +9,15 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
-import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.folder.KvWrite;
+import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
@@ -47,7 +49,7 @@ public final class KvPut extends ClientCommand {
       flags.string("ttl", "DURATION", "Deletes the key after this time unless it is renewed");
   private final Flag fence =
       flags.toggle("fence", "With -acquire, prints the lock's fencing number");
-  private final Flag message = KvWrite.messageFlag(flags);
+  private final Flag message = MessageFlag.declare(flags);
   private final BindingFlags binding = new BindingFlags(flags);
   private final GuardFlags guard = new GuardFlags(flags);
 

@@ -1,17 +1,17 @@
 package org.consulkv.cli.kv;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
-import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.guard.KvCommandLines;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -29,7 +29,7 @@ public final class KvRollback extends ClientCommand {
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
   private final Flag recurse = flags.toggle("recurse", "Restores all keys that start with KEY");
   private final LossFlags losses = new LossFlags(flags);
-  private final Flag message = KvWrite.messageFlag(flags);
+  private final Flag message = MessageFlag.declare(flags);
   private final OutputFormat format = outputFormat();
 
   public KvRollback() {
@@ -142,37 +142,22 @@ public final class KvRollback extends ClientCommand {
         at.isSet()
             ? "To apply it, use " + options + (key.isEmpty() ? " -all" : "")
             : "Nothing was changed. To apply the plan, "
-                + instruction(flags, recurse.isOn() ? "-recurse " + options : options, key));
+                + commandLines(flags)
+                    .rollback(recurse.isOn() ? "-recurse " + options : options, key));
     return ExitCode.NO_MATCH;
   }
 
-  /// Says how to run a rollback.
-  static String instruction(FlagSet flags, String options, String key) {
-    var line = new StringJoiner(" ").add(commandLine(flags, "rollback")).add(options);
-    if (key.isEmpty()) {
-      line.add("-all");
-    } else {
-      line.add((key.startsWith("-") ? "-- " : "") + ShellWords.quote(key));
-    }
-    return instruction(flags, List.of(line.toString()));
-  }
-
-  /// Says to run commands that start with a [#commandLine].
-  static String instruction(FlagSet flags, List<String> commands) {
-    boolean hasToken = flags.given().stream().anyMatch(it -> it.flag().name().equals("token"));
-    return (hasToken ? "run with your -token:\n  " : "run:\n  ") + String.join("\n  ", commands);
-  }
-
-  /// Starts a subcommand of `consul kv`. Repeats the options that select the keys and the cluster,
-  /// but not a token.
-  static String commandLine(FlagSet flags, String subcommand) {
-    var line = new StringJoiner(" ").add("consul kv " + subcommand);
+  /// Returns commands that repeat the options that select the keys and the cluster.
+  static KvCommandLines commandLines(FlagSet flags) {
+    List<String> options = new ArrayList<>();
+    boolean hasToken = false;
     for (FlagSet.Given given : flags.given()) {
       String name = given.flag().name();
+      hasToken |= name.equals("token");
       if (given.flag().section().equals(FlagSet.COMMON) && !name.matches("token|stale")) {
-        line.add(ShellWords.quote("-" + name + "=" + given.value()));
+        options.add("-" + name + "=" + given.value());
       }
     }
-    return line.toString();
+    return new KvCommandLines(options, hasToken);
   }
 }

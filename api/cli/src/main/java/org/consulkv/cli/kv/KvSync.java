@@ -26,6 +26,7 @@ import org.consulkv.folder.FolderWatch;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.folder.WatchedFiles;
+import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.RequestFailure;
@@ -40,7 +41,7 @@ public final class KvSync extends ClientCommand {
   private final LossFlags losses = new LossFlags(flags);
   private final Flag expand =
       flags.toggle("expand", "Writes a key for each value in JSON, YAML and properties files");
-  private final Flag message = KvWrite.messageFlag(flags);
+  private final Flag message = MessageFlag.declare(flags);
   private final GuardFlags guard = new GuardFlags(flags);
   private final Flag toFiles = flags.toggle("to-files", "Copies the keys to the directory");
   private final Flag watch =

@@ -6,6 +6,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.folder.KvWrite;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 

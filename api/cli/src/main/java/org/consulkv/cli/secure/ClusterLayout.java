@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.command.ShellWords;
 import org.consulkv.process.CommandError;
+import org.consulkv.process.ShellWords;
 
 /// The addresses of a new cluster, and the configuration files that follow from them. The files
 /// assume the paths of the Debian package and the RPM.

@@ -1,15 +1,15 @@
-package org.consulkv.cli.demo;
+package org.consulkv.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.Terminal;
 import org.consulkv.directory.Exclusions;
 import org.consulkv.folder.FolderWatch;
+import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.RetryDelay;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
@@ -32,18 +32,18 @@ final class DemoSettings {
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  private final Client client;
+  private final Transport client;
   private final ServiceRegistration registration;
-  private final Terminal terminal;
+  private final Output output;
   private volatile boolean hasWorkers = true;
   private volatile Publication published =
       Publication.of(PREFIX, UUID.randomUUID().toString(), true, new Revision("", 0), Waves.NONE);
 
   /// @param registration must not have been sent yet
-  DemoSettings(Client client, ServiceRegistration registration, Terminal terminal) {
+  DemoSettings(Transport client, ServiceRegistration registration, Output output) {
     this.client = client;
     this.registration = registration;
-    this.terminal = terminal;
+    this.output = output;
     registration.addPublication(published.toNotes());
   }
 
@@ -54,7 +54,7 @@ final class DemoSettings {
 
   /// Loads changes until the thread is interrupted. A change replaces one that still waits.
   void follow() {
-    var watch = new FolderWatch(client, PREFIX, new Exclusions(false, List.of()), terminal::error);
+    var watch = new FolderWatch(client, PREFIX, new Exclusions(false, List.of()), output::error);
     try {
       FolderWatch.Keys keys = watch.next();
       while (true) {
@@ -81,7 +81,7 @@ final class DemoSettings {
         load(keys, Waves.NONE);
       } else {
         var turn = new Turn(published, keys.revision(), BAKE);
-        switch (TurnWatch.await(turn, client, "web", why -> terminal.error("Waiting: " + why))) {
+        switch (TurnWatch.await(turn, client, "web", why -> output.error("Waiting: " + why))) {
           case Turn.Go go -> load(keys, go.wave());
           case Turn.Halt halt -> publish(published.stopping(halt.stop()));
         }
@@ -104,7 +104,7 @@ final class DemoSettings {
         published = newer;
         return;
       } catch (ClientError e) {
-        terminal.error("Failed to publish the version of the settings, will retry: " + e.text());
+        output.error("Failed to publish the version of the settings, will retry: " + e.text());
         RetryDelay.REAL.beforeRetry(RETRY, e);
       }
     }

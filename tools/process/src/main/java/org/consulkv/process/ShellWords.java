@@ -1,4 +1,4 @@
-package org.consulkv.cli.command;
+package org.consulkv.process;
 
 import java.util.List;
 import org.consulkv.base.text.Quoting;

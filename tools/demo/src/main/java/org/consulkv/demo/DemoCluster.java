@@ -1,4 +1,4 @@
-package org.consulkv.cli.demo;
+package org.consulkv.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
@@ -10,14 +10,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.demo.Topology.Node;
-import org.consulkv.cli.demo.Topology.Role;
+import org.consulkv.demo.Topology.Node;
+import org.consulkv.demo.Topology.Role;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.InstanceList;
@@ -26,26 +27,33 @@ import org.consulkv.supervisor.ServiceRegistration;
 /// Brings up the cluster of the demo, causes faults in it, and describes their effect.
 ///
 /// Threading: thread-safe after [#start]. A fault is rejected while another one is in progress.
-final class DemoCluster {
+public final class DemoCluster {
   private static final String PEERS = "/v1/operator/raft/configuration";
 
   private final Topology topology;
   private final Supervisor supervisor;
-  private final Client agent;
+  private final IntFunction<Transport> transports;
+  private final String program;
+  private final Transport agent;
   private final AtomicBoolean inFault = new AtomicBoolean();
 
-  DemoCluster(Topology topology, Supervisor supervisor) {
+  /// @param transports returns one to a port of this machine
+  /// @param program the word with which the user runs `consul`
+  public DemoCluster(
+      Topology topology, Supervisor supervisor, IntFunction<Transport> transports, String program) {
+    this.transports = transports;
+    this.program = program;
     this.topology = topology;
     this.supervisor = supervisor;
     agent = clientOf(topology.httpPort());
   }
 
-  private static Client clientOf(int port) {
-    return Topology.clientOf(port).withTimeout(Traffic.TIMEOUT);
+  private Transport clientOf(int port) {
+    return transports.apply(port).withTimeout(Traffic.TIMEOUT);
   }
 
   /// Returns when the cluster survives the loss of any server, and has its service and its keys.
-  void start() throws InterruptedException {
+  public void start() throws InterruptedException {
     List<Node> all = supervisor.nodes();
     all.forEach(supervisor::start);
     for (Node node : all) {
@@ -79,9 +87,9 @@ final class DemoCluster {
 
   /// @param inCluster whether it must also have its place in the cluster, besides answering
   private boolean isReady(Node node, boolean inCluster) {
-    Client own = clientOf(node.port());
+    Transport own = clientOf(node.port());
     try (Response answer = own.get(node.role() == Role.WEB ? "/" : "/v1/agent/self").send()) {
-      if (node.role() == Role.WEB && answer.status() == DemoServe.NO_WORKERS) {
+      if (node.role() == Role.WEB && answer.status() == DemoInstance.NO_WORKERS) {
         return true; // it will not pass before somebody corrects the value
       }
       answer.expect(200);
@@ -207,7 +215,7 @@ final class DemoCluster {
   }
 
   private String restartCommand(Node node) {
-    return Demo.program() + " demo restart" + topology.option() + " " + node.name();
+    return program + " demo restart" + topology.option() + " " + node.name();
   }
 
   private Node find(String name) {

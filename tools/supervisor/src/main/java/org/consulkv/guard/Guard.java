@@ -1,4 +1,4 @@
-package org.consulkv.cli.kv;
+package org.consulkv.guard;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,15 +7,15 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ShellWords;
-import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.kv.GuardedWrite.Stored;
 import org.consulkv.folder.KvPair;
+import org.consulkv.folder.KvWrite;
+import org.consulkv.guard.GuardedWrite.Stored;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.process.Output;
+import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.RetryDelay;
 import org.consulkv.rollout.Bake;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// is sent again, and the comparison lets at most one of the two succeed.
 ///
 /// Threading: confined to one thread. The handler of Ctrl-C only prints.
-final class Guard {
+public final class Guard {
   private static final Duration RETRY = Duration.ofMillis(250);
 
   /// Leaves room within the 1,024 bytes of a message in the history.
@@ -39,23 +39,23 @@ final class Guard {
 
   private final GuardedWrite write;
   private final SortedSet<String> keys;
-  private final Client client;
-  private final FlagSet flags;
-  private final Terminal terminal;
+  private final Transport client;
+  private final KvCommandLines lines;
+  private final Output output;
   private volatile String afterInterrupt = "The change may have been written, and is not undone.";
 
-  Guard(GuardedWrite write, Client client, FlagSet flags, Terminal terminal) {
+  public Guard(GuardedWrite write, Transport client, KvCommandLines lines, Output output) {
     this.write = write;
     this.keys = write.keys();
     this.client = client;
-    this.flags = flags;
-    this.terminal = terminal;
+    this.lines = lines;
+    this.output = output;
   }
 
   /// Returns the index of the write when it has baked.
   ///
   /// @throws CommandError otherwise; it says what the keys hold now
-  long run(GuardedServices services) {
+  public long run(GuardedServices services) {
     Stored before = write.read(client);
     if (write instanceof GuardedWrite.OfKey single && single.isOutdated(before)) {
       throw new CommandError(
@@ -66,18 +66,18 @@ final class Guard {
     }
     before.pairs().values().forEach(this::requireRestorable);
     if (isWritten(before)) {
-      terminal.log("The key already has this value, so there is no change to guard.");
+      output.log("The key already has this value, so there is no change to guard.");
       return before.index();
     }
     services.warnAboutReaders(keys);
-    try (var manual = new ManualUndo(write, before, client, flags);
+    try (var manual = new ManualUndo(write, before, client, lines);
         var interrupt = InterruptHandler.watch(Duration.ZERO)) {
-      terminal.log("Ctrl-C does not undo the change. " + manual.instruction());
+      output.log("Ctrl-C does not undo the change. " + manual.instruction());
       interrupt.onInterrupt(
-          () -> terminal.error("Interrupted. " + afterInterrupt + " " + manual.instruction()));
+          () -> output.error("Interrupted. " + afterInterrupt + " " + manual.instruction()));
       long index = apply(before, manual);
       afterInterrupt = "The change stays in place: it is not undone, and no longer guarded.";
-      terminal.log("Written at index " + index);
+      output.log("Written at index " + index);
       judge(services, before, index, manual);
       return index;
     }
@@ -102,7 +102,7 @@ final class Guard {
       if (!e.kind().isOutage()) {
         throw e;
       }
-      terminal.error("Warning! The outcome of the write is unknown; checking: " + e.text());
+      output.error("Warning! The outcome of the write is unknown; checking: " + e.text());
     }
     try {
       return persistently(() -> Optional.of(applyAgain(before)));
@@ -140,7 +140,7 @@ final class Guard {
       Optional<Bake.Verdict> end = services.watch(keys, index);
       if (end.orElse(null) instanceof Bake.Failed failed) {
         CommandError outcome = undo(failed.reason(), before, index, manual);
-        services.awaitRecovery().ifPresent(line -> terminal.error("Warning! " + line));
+        services.awaitRecovery().ifPresent(line -> output.error("Warning! " + line));
         throw outcome;
       }
       Optional<String> replaced =
@@ -165,7 +165,7 @@ final class Guard {
         + Quoting.printable(stopped.reason())
         + "\nThe change is not undone, and only some instances run it. Any write to the folder"
         + " resumes the rollout, such as:\n  "
-        + KvRollback.commandLine(flags, "put")
+        + lines.start("put")
         + " -- "
         + ShellWords.quote(stopped.prefix() + ".resume")
         + " "
@@ -176,7 +176,7 @@ final class Guard {
   /// may have to wait for the cluster.
   private CommandError undo(String reason, Stored before, long index, ManualUndo manual) {
     afterInterrupt = "The change has failed, and may not be undone yet.";
-    terminal.error("Error! " + Quoting.printable(reason));
+    output.error("Error! " + Quoting.printable(reason));
     String message =
         "Guard undid the change at index " + index + ": " + Quoting.head(reason, MAX_REASON_BYTES);
     try {
@@ -244,7 +244,7 @@ final class Guard {
           throw e;
         }
         if (!hasWarned) {
-          terminal.error("Warning! Waiting for the cluster: " + e.text());
+          output.error("Warning! Waiting for the cluster: " + e.text());
           hasWarned = true;
         }
         error = e;

@@ -1,29 +1,22 @@
-package org.consulkv.cli.kv;
+package org.consulkv.folder;
 
 import java.util.Base64;
 import java.util.List;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Requests that write keys.
-final class KvWrite {
-  static final String CAS_HINT =
+public final class KvWrite {
+  public static final String CAS_HINT =
       "-modify-index must be the key's current ModifyIndex, which \"consul kv get -detailed KEY\""
           + " shows.";
 
   private KvWrite() {}
 
-  /// Declares `-message`, which is sent as the parameter of that name.
-  static Flag messageFlag(FlagSet flags) {
-    return flags.string("message", "TEXT", "Reason for the change, which the history keeps");
-  }
-
-  static Request put(Client client, String key, byte[] value, long flags) {
+  public static Request put(Transport client, String key, byte[] value, long flags) {
     if (key.startsWith("/")) {
       throw new ClientError("Invalid key. Key must not begin with a '/': " + key);
     }
@@ -32,7 +25,7 @@ final class KvWrite {
   }
 
   /// Whether the key is unchanged when the agent cleans the path of a URL.
-  static boolean fitsInPath(String key) {
+  public static boolean fitsInPath(String key) {
     String segments = "/" + key + "/";
     return !key.startsWith("/")
         && !key.contains("//")
@@ -43,7 +36,7 @@ final class KvWrite {
   /// An operation of a transaction that writes a key. It accepts keys that do not fit in a path.
   ///
   /// @param ttl empty for none
-  static JsonObject operation(String key, byte[] value, long flags, String ttl) {
+  public static JsonObject operation(String key, byte[] value, long flags, String ttl) {
     JsonObject set =
         new JsonObject()
             .put("Verb", "set")
@@ -56,12 +49,12 @@ final class KvWrite {
     return new JsonObject().put("KV", set);
   }
 
-  static Request transaction(Client client, List<JsonObject> operations) {
+  public static Request transaction(Transport client, List<JsonObject> operations) {
     return client.put("/v1/txn").jsonBody(operations);
   }
 
   /// Sends a request to `/v1/kv`, which the agent answers with `true` or `false`.
-  static boolean send(Request request) {
+  public static boolean send(Request request) {
     String outcome = request.sendOk().text().strip();
     if (!outcome.equals("true") && !outcome.equals("false")) {
       throw new ClientError("the response is neither true nor false, so it is not from an agent");

@@ -1,4 +1,4 @@
-package org.consulkv.cli.demo;
+package org.consulkv.demo;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.FileTrees;
-import org.consulkv.cli.demo.Topology.Node;
-import org.consulkv.cli.demo.Topology.Role;
+import org.consulkv.demo.Topology.Node;
+import org.consulkv.demo.Topology.Role;
 import org.consulkv.process.ChildProcess;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
@@ -23,7 +23,7 @@ import org.consulkv.protocol.http.ClientError;
 ///
 /// Threading: thread-safe. [#start] and [#close] exclude each other, so no process starts after the
 /// others were killed.
-final class Supervisor implements AutoCloseable {
+public final class Supervisor implements AutoCloseable {
   /// Only catches a hang: seven JVMs without start-up caches are slow on a busy machine.
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -36,7 +36,8 @@ final class Supervisor implements AutoCloseable {
   private final Map<Node, ChildProcess> processes = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  Supervisor(Topology topology, Path launcher, Map<String, String> environment) throws IOException {
+  public Supervisor(Topology topology, Path launcher, Map<String, String> environment)
+      throws IOException {
     this.launcher = launcher.toAbsolutePath();
     this.environment = new HashMap<>(environment);
     // The address, token and certificates of the user's own cluster must not reach the demo.
@@ -46,7 +47,7 @@ final class Supervisor implements AutoCloseable {
     nodes = topology.nodes(directory);
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 

@@ -1,4 +1,4 @@
-package org.consulkv.cli.kv;
+package org.consulkv.guard;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,13 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.consulkv.base.file.TemporaryFile;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.ShellWords;
-import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
+import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 
@@ -33,21 +32,22 @@ final class ManualUndo implements AutoCloseable {
   private final String instruction;
 
   /// @throws CommandError if the former values cannot be saved
-  ManualUndo(GuardedWrite write, GuardedWrite.Stored before, Client client, FlagSet flags) {
+  ManualUndo(
+      GuardedWrite write, GuardedWrite.Stored before, Transport client, KvCommandLines lines) {
     boolean isFolder = write instanceof GuardedWrite.OfFolder;
     OptionalLong point = pointInHistory(client, write.path(), isFolder);
     String how;
     if (point.isPresent()) {
       String options = (isFolder ? "-recurse -at=" : "-at=") + point.getAsLong();
-      how = KvRollback.instruction(flags, options, write.path());
+      how = lines.rollback(options, write.path());
     } else {
-      how = KvRollback.instruction(flags, commandsWithoutHistory(write, before, flags));
+      how = lines.instruction(commandsWithoutHistory(write, before, lines));
     }
     instruction = "To undo it yourself, " + how;
   }
 
   /// Returns empty if there is no history, or the token may not use it.
-  private static OptionalLong pointInHistory(Client client, String path, boolean isFolder) {
+  private static OptionalLong pointInHistory(Transport client, String path, boolean isFolder) {
     Request preview = client.get("/v1/kv-rollback/" + PercentEncoding.key(path)).param("at", "now");
     preview.paramIf(isFolder, "recurse", "");
     try (Response response = preview.send()) {
@@ -58,7 +58,7 @@ final class ManualUndo implements AutoCloseable {
   }
 
   private List<String> commandsWithoutHistory(
-      GuardedWrite write, GuardedWrite.Stored before, FlagSet flags) {
+      GuardedWrite write, GuardedWrite.Stored before, KvCommandLines lines) {
     List<String> commands = new ArrayList<>();
     if (!before.pairs().isEmpty()) {
       List<JsonObject> export =
@@ -70,11 +70,11 @@ final class ManualUndo implements AutoCloseable {
                       .put("value", pair.base64()))
               .toList();
       Path file = save(".json", JsonWriter.compact(export));
-      commands.add(KvRollback.commandLine(flags, "import") + " " + ShellWords.quote("@" + file));
+      commands.add(lines.start("import") + " " + ShellWords.quote("@" + file));
     }
     List<String> created =
         write.keys().stream().filter(key -> !before.pairs().containsKey(key)).toList();
-    String delete = KvRollback.commandLine(flags, "delete") + " -- ";
+    String delete = lines.start("delete") + " -- ";
     if (created.size() <= MAX_LISTED_KEYS) {
       created.forEach(key -> commands.add(delete + ShellWords.quote(key)));
     } else {

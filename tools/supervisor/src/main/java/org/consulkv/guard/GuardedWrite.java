@@ -1,4 +1,4 @@
-package org.consulkv.cli.kv;
+package org.consulkv.guard;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -9,19 +9,20 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.consulkv.cli.client.Client;
 import org.consulkv.folder.KvPair;
+import org.consulkv.folder.KvWrite;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// A write and its reverse. Each is one check-and-set, so it may be sent again if its outcome is
 /// unknown. They need no permission beyond that of the plain write.
-sealed interface GuardedWrite {
+public sealed interface GuardedWrite {
 
   /// Those keys of the write that exist at an index.
   record Stored(long index, Map<String, KvPair> pairs) {}
@@ -32,7 +33,7 @@ sealed interface GuardedWrite {
   /// The keys that it writes or deletes.
   SortedSet<String> keys();
 
-  Stored read(Client client);
+  Stored read(Transport client);
 
   /// Whether a key has the content that this write gives it.
   ///
@@ -40,10 +41,10 @@ sealed interface GuardedWrite {
   boolean isResult(String key, @Nullable KvPair pair);
 
   /// Returns the index of the write, or empty if somebody else has written first.
-  OptionalLong apply(Client client, Stored before);
+  OptionalLong apply(Transport client, Stored before);
 
   /// Returns false if somebody else has written since `current` was read.
-  boolean restore(Client client, Stored current, Stored before, String reason);
+  boolean restore(Transport client, Stored current, Stored before, String reason);
 
   private static Stored download(Request request, SortedSet<String> keys) {
     try (Response response = KvPair.orExplained(request.param("details", "").send())) {
@@ -72,7 +73,7 @@ sealed interface GuardedWrite {
     }
 
     @Override
-    public Stored read(Client client) {
+    public Stored read(Transport client) {
       return download(client.withTimeout(TIMEOUT).get(url()), keys());
     }
 
@@ -93,7 +94,7 @@ sealed interface GuardedWrite {
     /// The response has no index, so it reads the key again. If that is already replaced, it
     /// returns the least index that the write can have had.
     @Override
-    public OptionalLong apply(Client client, Stored before) {
+    public OptionalLong apply(Transport client, Stored before) {
       Request request = KvWrite.put(client.withTimeout(TIMEOUT), path, value, flags);
       if (!send(request, before, message)) {
         return OptionalLong.empty();
@@ -104,7 +105,7 @@ sealed interface GuardedWrite {
     }
 
     @Override
-    public boolean restore(Client client, Stored current, Stored before, String reason) {
+    public boolean restore(Transport client, Stored current, Stored before, String reason) {
       try {
         return send(reverse(client, before), current, reason);
       } catch (ClientError e) {
@@ -116,8 +117,8 @@ sealed interface GuardedWrite {
       }
     }
 
-    private Request reverse(Client client, Stored before) {
-      Client limited = client.withTimeout(TIMEOUT);
+    private Request reverse(Transport client, Stored before) {
+      Transport limited = client.withTimeout(TIMEOUT);
       KvPair former = before.pairs().get(path);
       return former == null
           ? limited.delete(url())
@@ -157,7 +158,7 @@ sealed interface GuardedWrite {
     }
 
     @Override
-    public Stored read(Client client) {
+    public Stored read(Transport client) {
       return download(SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys());
     }
 
@@ -168,12 +169,12 @@ sealed interface GuardedWrite {
     }
 
     @Override
-    public OptionalLong apply(Client client, Stored before) {
+    public OptionalLong apply(Transport client, Stored before) {
       return send(client, plan, expectedIndex, message);
     }
 
     @Override
-    public boolean restore(Client client, Stored current, Stored before, String reason) {
+    public boolean restore(Transport client, Stored current, Stored before, String reason) {
       SortedMap<String, byte[]> writes = new TreeMap<>();
       SortedSet<String> deletions = new TreeSet<>();
       for (String key : keys()) {
@@ -190,7 +191,7 @@ sealed interface GuardedWrite {
     }
 
     /// Each key gets the flags that it had in [#folder].
-    private OptionalLong send(Client client, SyncPlan changes, String index, String text) {
+    private OptionalLong send(Transport client, SyncPlan changes, String index, String text) {
       return folder.tryApply(client.withTimeout(TIMEOUT), changes, index, text, false);
     }
   }

@@ -1,4 +1,4 @@
-package org.consulkv.cli.demo;
+package org.consulkv.demo;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -11,18 +11,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientConfig;
-import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
 
 /// The processes of the demo and their ports. All listen on 127.0.0.1, the only loopback address
 /// that every system has.
 ///
 /// @param offset is added to every port
-record Topology(int offset) {
+public record Topology(int offset) {
   enum Role {
     SERVER,
     CLIENT,
@@ -33,7 +28,7 @@ record Topology(int offset) {
   /// @param arguments those of `consul` that start it
   record Node(String name, Role role, int port, List<String> arguments) {}
 
-  static final String HOST = "127.0.0.1";
+  public static final String HOST = "127.0.0.1";
 
   private static final int GOSSIP = 8301;
   private static final int HTTP = 8500;
@@ -46,44 +41,33 @@ record Topology(int offset) {
   private static final int SERVER_RPC = 8530;
   private static final int WEB = 8540;
 
-  static Flag declareOffset(FlagSet flags) {
-    return flags.declare(
-        "port-offset", FlagKind.UINT, "0", "Number that is added to all ports of the demo");
-  }
-
-  static Topology of(Flag offset) {
-    if (offset.number() < 0 || offset.number() > 0xffff - DNS) {
+  public static Topology of(long offset) {
+    if (offset < 0 || offset > 0xffff - DNS) {
       throw new CommandError("-port-offset must be from 0 to " + (0xffff - DNS));
     }
-    return new Topology((int) offset.number());
+    return new Topology((int) offset);
   }
 
-  int httpPort() {
+  public int httpPort() {
     return HTTP + offset;
   }
 
-  int dnsPort() {
+  public int dnsPort() {
     return DNS + offset;
   }
 
   /// The port on which the supervisor accepts `kill` and `restart`.
-  int controlPort() {
+  public int controlPort() {
     return CONTROL + offset;
   }
 
   /// The option with which a command reaches this demo, after a space; empty for the default.
-  String option() {
+  public String option() {
     return offset == 0 ? "" : " -port-offset=" + offset;
   }
 
   static InetSocketAddress address(int port) {
     return new InetSocketAddress(InetAddress.ofLiteral(HOST), port);
-  }
-
-  /// Returns a client that ignores the user's `CONSUL_HTTP_ADDR` and token, which are meant for
-  /// another cluster.
-  static Client clientOf(int port) {
-    return new Client(ClientConfig.of(HOST + ":" + port));
   }
 
   /// @param directory gets a data directory for each agent
@@ -146,7 +130,7 @@ record Topology(int offset) {
 
   /// Fails before any process starts if another program has one of the ports. Otherwise the demo
   /// could write its keys to an agent that is already running there.
-  void requireFreePorts() {
+  public void requireFreePorts() {
     requireFree(controlPort(), false, "its own commands. Another demo may be running");
     requireFree(httpPort(), false, "the HTTP API. Another agent may be running");
     requireFree(dnsPort(), true, "DNS");

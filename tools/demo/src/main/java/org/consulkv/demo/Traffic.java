@@ -1,4 +1,4 @@
-package org.consulkv.cli.demo;
+package org.consulkv.demo;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

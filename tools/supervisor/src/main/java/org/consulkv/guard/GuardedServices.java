@@ -1,4 +1,4 @@
-package org.consulkv.cli.kv;
+package org.consulkv.guard;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.cli.client.Client;
-import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.CommandError;
+import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.RetryDelay;
 import org.consulkv.rollout.Bake;
 import org.consulkv.rollout.Instance;
@@ -25,7 +25,7 @@ import org.consulkv.rollout.Publication;
 /// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
 ///
 /// Threading: confined to one thread.
-final class GuardedServices {
+public final class GuardedServices {
 
   /// How long the guard tries to reach the cluster before it gives up.
   static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(15);
@@ -44,18 +44,18 @@ final class GuardedServices {
   /// How long the guard waits for readers to recover after an undo.
   private static final Duration RECOVERY = Duration.ofSeconds(20);
 
-  private final Client client;
+  private final Transport client;
   private final Duration time;
-  private final Terminal terminal;
+  private final Output output;
   private final Map<String, List<Instance>> before = new LinkedHashMap<>();
 
   /// Notes the instances before the write.
   ///
   /// @throws CommandError if a service could not show the effect of a write
-  GuardedServices(Client client, List<String> names, Duration time, Terminal terminal) {
+  public GuardedServices(Transport client, List<String> names, Duration time, Output output) {
     this.client = client;
     this.time = time;
-    this.terminal = terminal;
+    this.output = output;
     for (String name : names) {
       InstanceList list = InstanceList.read(client, name, 0, Duration.ZERO);
       if (list.isFiltered()) {
@@ -89,14 +89,14 @@ final class GuardedServices {
               .filter(it -> keys.stream().anyMatch(key -> it.prefixes().anyMatch(key::startsWith)))
               .toList();
       if (readers.isEmpty() && !all.isEmpty()) {
-        terminal.error(
+        output.error(
             "Warning! The instances of "
                 + name
                 + " read "
                 + all.getFirst().prefixes().map(Quoting::go).collect(Collectors.joining(", "))
                 + ", which this write does not change");
       } else if (readers.stream().anyMatch(it -> it.stop() != null && it.stop().isFailure())) {
-        terminal.error(
+        output.error(
             "Warning! The last change has failed in "
                 + name
                 + ", and an undo would return to it, not to what the other instances run");
@@ -213,7 +213,7 @@ final class GuardedServices {
         throw error;
       }
       if (!isLost) {
-        terminal.error(
+        output.error(
             "Warning! Cannot watch " + name + ", so this time does not count: " + error.text());
       }
       isLost = true;
@@ -233,7 +233,7 @@ final class GuardedServices {
       String line = counts + (state.isWaiting() ? ", at least " : ", ");
       if (!line.equals(reported) || since(reportedNanos).compareTo(REPORT_INTERVAL) >= 0) {
         Duration left = Duration.ofSeconds(Math.ceilDiv(state.remaining().toMillis(), 1000));
-        terminal.log(name + ": " + line + GoDuration.format(left) + " left");
+        output.log(name + ": " + line + GoDuration.format(left) + " left");
         reported = line;
         reportedNanos = System.nanoTime();
       }
