@@ -1,9 +1,7 @@
 package org.consulkv.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -17,6 +15,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.watch.ChangeFeed;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the changes of a prefix or a service (docs/reference/streams.md). After a failure it
@@ -47,23 +48,21 @@ final class ChangeStream<K, C> implements Watch {
   private final String target;
 
   private final String streamTarget;
-  private final Duration heartbeat;
+  private final ChangeFeed feed;
   private final Function<Json, K> keyOf;
   private final UnaryOperator<Json> asEvent;
   private final Group<K, C> group;
 
-  /// The groups up to `lastId` that the listener has not got yet.
+  /// The acknowledged groups that the listener has not got yet.
   private final Queue<C> received = new ArrayDeque<>();
 
   private Failover.@Nullable Attempt source;
   private volatile @Nullable Connection connection;
   private volatile @Nullable Subscription task;
   private volatile boolean stale;
-  private String lastId = "";
-  private String token = "";
 
   /// @param isTurn whether the lease is only for a short request
-  private record Connection(ResponseLines lines, Connections.Lease lease, boolean isTurn) {}
+  private record Connection(ResponseBody body, Connections.Lease lease, boolean isTurn) {}
 
   private interface Group<K, C> {
     /// @param written the `put` events
@@ -122,7 +121,7 @@ final class ChangeStream<K, C> implements Watch {
     this.asEvent = asEvent;
     this.keyOf = keyOf;
     this.group = group;
-    this.heartbeat = transport.hasSeveralAgents() ? FAILOVER_HEARTBEAT : HEARTBEAT;
+    this.feed = new ChangeFeed(transport.hasSeveralAgents() ? FAILOVER_HEARTBEAT : HEARTBEAT);
   }
 
   /// Reports the current state, and continues in the background.
@@ -163,7 +162,7 @@ final class ChangeStream<K, C> implements Watch {
     Map<K, Json> written = new LinkedHashMap<>();
     response.list(asEvent).forEach(event -> written.put(keyOf.apply(event), event));
     stale = true;
-    lastId = "";
+    feed.reset();
     received.clear();
     reads.reportStale(target);
     return group.of(response.index(), true, written, Set.of());
@@ -174,7 +173,7 @@ final class ChangeStream<K, C> implements Watch {
     try {
       while (received.isEmpty()) {
         Connection open = connection;
-        if (open == null || !token.equals(transport.credentials().token())) {
+        if (open == null || !feed.hasToken(transport.credentials().token())) {
           open = transport.call(connectLimit, this::connect);
         }
         receive(open);
@@ -197,10 +196,10 @@ final class ChangeStream<K, C> implements Watch {
   /// Reads a group or a heartbeat, or all groups of a turn.
   private void receive(Connection open) {
     try {
-      read(open.lines()).ifPresent(received::add);
+      read();
       stale = false;
       if (open.isTurn()) {
-        catchUp(open.lines());
+        catchUp(open.body());
         disconnect();
       }
     } catch (ConsulException e) {
@@ -212,11 +211,13 @@ final class ChangeStream<K, C> implements Watch {
     }
   }
 
-  private void catchUp(ResponseLines lines) {
+  private void catchUp(ResponseBody body) {
     long startNanos = System.nanoTime();
     Duration rest = CATCH_UP;
-    while (!received.isEmpty() && !rest.isNegative() && lines.awaitData(rest)) {
-      read(lines).ifPresent(received::add);
+    while (!received.isEmpty()
+        && !rest.isNegative()
+        && (feed.hasUnread() || body.awaitData(rest))) {
+      read();
       rest = Agents.rest(CATCH_UP, startNanos);
     }
   }
@@ -225,104 +226,92 @@ final class ChangeStream<K, C> implements Watch {
     Connection open = connection;
     connection = null;
     if (open != null) {
-      open.lines().cancel();
-      open.lease().close();
+      open.body().close();
     }
   }
 
   private Connection connect(Failover.Attempt attempt) {
     disconnect();
-    token = transport.credentials().token();
     Optional<Connections.Lease> held = transport.holdForStream(attempt);
     Agents lane = task == null ? transport : transport.watching();
     Connections.Lease lease = held.orElseGet(() -> lane.borrow(attempt.address(), attempt.share()));
-    Connection open = new Connection(new ResponseLines(), lease, held.isEmpty());
+    JdkTransport http = new JdkTransport(transport);
+    Response response =
+        http.stream(
+            feed.resuming(http.get(streamTarget)), attempt.address(), lease, attempt.share());
+    Connection open = new Connection((ResponseBody) response.body(), lease, held.isEmpty());
     connection = open;
     try {
-      request(attempt, open);
-    } catch (ConsulException e) {
-      lease.failed(e);
+      feed.open(response);
+    } catch (IOException | ChangeFeed.Unsupported e) {
       disconnect();
-      throw e;
+      throw failure(e);
     }
-    held.ifPresent(it -> it.allowRevocation(open.lines()::abort));
+    held.ifPresent(it -> it.allowRevocation(response::close));
     source = attempt;
     return open;
   }
 
-  private void request(Failover.Attempt attempt, Connection open) {
-    HttpRequest.Builder request =
-        transport
-            .request(attempt.address(), streamTarget + "&wait=" + Agents.format(heartbeat))
-            .header("Accept", Agents.NDJSON);
-    if (!lastId.isEmpty()) {
-      request.header("Last-Event-ID", lastId);
-    }
-    var response =
-        transport.exchange(
-            open.lease(), request.build(), BodyHandlers.ofPublisher(), attempt.share());
-    ResponseLines lines = open.lines();
-    response.body().subscribe(lines);
-    if (response.statusCode() != 200 && response.statusCode() != 404) {
-      throw new ConsulException(
-          response.statusCode(),
-          Agents.describe(response.request()),
-          new String(lines.next(attempt.share()), UTF_8),
-          response.headers());
-    }
-    if (!Agents.isStream(response.headers())) {
-      throw ConsulException.unsupported("streams");
+  /// Reads a group, or a heartbeat between groups.
+  private void read() {
+    Changes changes = new Changes();
+    try {
+      feed.read(changes)
+          .ifPresent(index -> {
+            received.add(group.of(index, changes.reset, changes.written, changes.deleted));
+            feed.acknowledge();
+          });
+    } catch (IOException | ChangeFeed.Unsupported e) {
+      throw failure(e);
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the stream", e);
     }
   }
 
-  /// Returns empty for a heartbeat between groups.
-  private Optional<C> read(ResponseLines lines) {
-    Map<K, Json> written = new LinkedHashMap<>();
-    Set<K> deleted = new LinkedHashSet<>();
-    boolean reset = false;
-    while (true) {
-      byte[] line = lines.next(heartbeat.multipliedBy(3));
-      if (lines.hasEnded()) {
-        throw new ConsulException(
-            ConsulException.Kind.CONNECTION_LOST, "the agent closed the stream", null);
-      }
-      Json event = Json.parse(line);
+  private static ConsulException failure(Exception error) {
+    String message = String.valueOf(error.getMessage());
+    if (error instanceof ChangeFeed.Unsupported) {
+      return ConsulException.unsupported(message);
+    }
+    return error.getCause() instanceof ConsulException cause
+        ? cause
+        : new ConsulException(ConsulException.Kind.CONNECTION_LOST, message, error);
+  }
 
-      String type = event.get("Type").text();
-      switch (type) {
+  /// Keeps the last change of each entry.
+  private final class Changes implements ChangeFeed.Group {
+    private final Map<K, Json> written = new LinkedHashMap<>();
+    private final Set<K> deleted = new LinkedHashSet<>();
+    private boolean reset;
+
+    @Override
+    public JsonObject parse(InputStream line) throws IOException {
+      JsonObject event = Json.parse(line.readAllBytes()).fields();
+      if (event.text("Type").equals("error")) {
+        throw new ConsulException(
+            (int) event.number("Status"), "the stream", event.text("Message"), event.text("Kind"));
+      }
+      return event;
+    }
+
+    @Override
+    public void add(JsonObject fields) {
+      Json event = new Json(fields);
+      switch (fields.text("Type")) {
         case "reset" -> {
           reset = true;
           written.clear();
           deleted.clear();
         }
         case "put" -> {
-          K key = keyOf.apply(event);
-          deleted.remove(key);
-          written.put(key, event);
+          deleted.remove(keyOf.apply(event));
+          written.put(keyOf.apply(event), event);
         }
         case "delete" -> {
-          K key = keyOf.apply(event);
-          written.remove(key);
-          deleted.add(key);
+          written.remove(keyOf.apply(event));
+          deleted.add(keyOf.apply(event));
         }
-        case "heartbeat" -> {
-          if (!reset && written.isEmpty() && deleted.isEmpty()) {
-            lastId = event.get("ID").text();
-            return Optional.empty();
-          }
-        }
-        case "result" -> throw ConsulException.unsupported("streams of these changes");
-        case "error" ->
-            throw new ConsulException(
-                (int) event.get("Status").number(),
-                "the stream",
-                event.get("Message").text(),
-                event.get("Kind").text());
-        default -> {} // sync, and types of later releases
-      }
-      if (type.equals("sync") || event.get("Last").isTrue()) {
-        lastId = event.get("ID").text();
-        return Optional.of(group.of(event.get("Index").number(), reset, written, deleted));
+        default -> {} // sync
       }
     }
   }

@@ -2,8 +2,12 @@ package org.consulkv.client;
 
 import java.io.ByteArrayInputStream;
 import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,9 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
   @Override
   public Response send(Request request) {
     try {
+      if (request.isPresence()) {
+        return sendPresence(request);
+      }
       Agents.Response response = exchange(request);
       return new Response(
           request,
@@ -56,6 +63,54 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
     return request.method().equals("GET")
         ? through.sendRepeatable("GET", target, body, timeout)
         : through.send(request.method(), target, body, timeout);
+  }
+
+  /// Goes to the current agent only. The timeout limits the wait for the head of the response.
+  private Response sendPresence(Request request) {
+    Connections.Lease lease =
+        agents
+            .holdForPresence()
+            .orElseThrow(() -> new ClientError("no connection is free for presence"));
+    return stream(request, agents.address(), lease, timeout);
+  }
+
+  /// Returns a response with a [ResponseBody]. It closes the lease, as does a failure.
+  Response stream(Request request, String address, Connections.Lease lease, Duration limit) {
+    ResponseBody body = new ResponseBody(lease);
+    try {
+      byte[] sent = Objects.requireNonNullElse(request.body(), Agents.NO_BODY);
+      HttpRequest.Builder builder =
+          agents
+              .request(address, request.pathAndQuery())
+              .method(request.method(), BodyPublishers.ofByteArray(sent));
+      request.headers().forEach((name, values) -> builder.header(name, values.get(0)));
+      var head = agents.exchange(lease, builder.build(), BodyHandlers.ofPublisher(), limit);
+      head.body().subscribe(body);
+      if (head.statusCode() != 200) {
+        body.setReadTimeout(Collections.min(List.of(limit, agents.timeout())));
+      }
+      Response response =
+          new Response(request, body, head.statusCode(), lines(head.headers()), body);
+      if (head.statusCode() != 200 && head.statusCode() != 404) {
+        throw new ConsulException(
+            head.statusCode(),
+            Agents.describe(head.request()),
+            errorText(response),
+            head.headers());
+      }
+      return response;
+    } catch (RuntimeException e) {
+      if (e instanceof ConsulException failure) {
+        lease.failed(failure);
+      }
+      body.close();
+      throw e;
+    }
+  }
+
+  private static String errorText(Response response) {
+    response.detach();
+    return response.text();
   }
 
   static List<String> lines(HttpHeaders headers) {

@@ -127,7 +127,7 @@ final class Json {
     }
   }
 
-  private JsonObject fields() {
+  JsonObject fields() {
     return as(JsonObject.class, "map");
   }
 

@@ -25,6 +25,7 @@ public final class Request {
   private @Nullable Upload upload;
   private @Nullable Duration refusalWait;
   private @Nullable BlockingQuery blocking;
+  private boolean isPresence;
 
   /// A body that is read while it is sent, and again if the request is repeated.
   public record Upload(Supplier<InputStream> bytes, long length) {}
@@ -104,6 +105,17 @@ public final class Request {
     return this;
   }
 
+  /// Marks a request that stays open while the process lives. Its body is read as it arrives,
+  /// without a timeout.
+  public Request presence() {
+    isPresence = true;
+    return this;
+  }
+
+  public boolean isPresence() {
+    return isPresence;
+  }
+
   /// Sets how long refusals by a rate limit or an overload are waited out.
   public Request waitingAtMost(Duration limit) {
     refusalWait = limit;
@@ -171,6 +183,6 @@ public final class Request {
       all.addAll(query.parameters());
     }
     all.sort(null);
-    return all.isEmpty() ? path : path + "?" + String.join("&", all);
+    return all.isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + String.join("&", all);
   }
 }
