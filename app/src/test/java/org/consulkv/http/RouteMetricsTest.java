@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Objects;
 import org.consulkv.config.telemetry.TelemetryConfig;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.telemetry.metrics.AgentMetrics;
 import org.consulkv.telemetry.metrics.MetricsDump;
 import org.consulkv.telemetry.metrics.SampleMetric;
@@ -102,7 +102,7 @@ class RouteMetricsTest {
   }
 
   private void answer(Route route, String method, int status) {
-    route.on(method, Guard.NONE, call -> {});
+    route.on(method, RouteGuard.NONE, call -> {});
     route.measure(meters, "web1");
     Objects.requireNonNull(route.method(method)).recorder().record(1_000_000, status);
   }

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.Guard.Kind;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
+import org.consulkv.http.route.RouteGuard.Kind;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclQueries;
@@ -222,7 +222,7 @@ class RoutePermissionsTest {
 
   /// One method of one route.
   private record Case(Route route, Route.Method method) {
-    Guard guard() {
+    RouteGuard guard() {
       return method.guard();
     }
 

@@ -253,7 +253,7 @@ record ClusterNode(
       Router router,
       Optional<Server> server,
       RpcMethods methods,
-      RemoteOperation.Guard<String> claims) {
+      RemoteOperation.PeerCheck<String> claims) {
     var operations = new Cluster(router, server, methods, workers, requestLog);
     operations.add(NodeCatalog.OPERATIONS);
     operations.add(List.of(NodeCatalog.restartOperation(claims)));

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.server.engine.operation.Placement;
 
@@ -60,7 +60,7 @@ final class ExcludedEndpoints {
   static void addTo(Routes routes) {
     routes
         .at(FEDERATION_STATES)
-        .on("GET", Guard.OPERATOR_READ, ExcludedEndpoints::answer)
+        .on("GET", RouteGuard.OPERATOR_READ, ExcludedEndpoints::answer)
         .answeredBy(Placement.AGENT)
         .with(Route.Trait.ERRORS_CARRY_META);
   }

@@ -22,7 +22,7 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemTimers;
@@ -64,7 +64,7 @@ class RelayedDeadlineTest {
   private final class HeldWrites implements ApiExtension {
     @Override
     public void addRoutes(Routes routes, ReadHandler reading) {
-      routes.at(PATH).on("PUT", Guard.NONE, held::add);
+      routes.at(PATH).on("PUT", RouteGuard.NONE, held::add);
     }
   }
 

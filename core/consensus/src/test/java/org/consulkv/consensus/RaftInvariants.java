@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.consensus.RaftRequest.Append;
 import org.consulkv.consensus.RaftRequest.Entry;
-import org.consulkv.consensus.RaftRequest.Position;
+import org.consulkv.consensus.RaftRequest.LogPosition;
 import org.consulkv.consensus.RaftRequest.Reply;
 import org.consulkv.consensus.RaftRequest.Snapshot;
 import org.consulkv.consensus.RaftRequest.Vote;
@@ -33,9 +33,9 @@ final class RaftInvariants {
   private final NavigableMap<Long, Leader> leaders = new TreeMap<>();
 
   /// Every entry that was sent, and the entry before it if a request named that.
-  private final Map<Position, Entry> entries = new HashMap<>();
+  private final Map<LogPosition, Entry> entries = new HashMap<>();
 
-  private final Map<Position, Position> predecessors = new HashMap<>();
+  private final Map<LogPosition, LogPosition> predecessors = new HashMap<>();
 
   /// The entries that a leader has reported as committed, by index.
   private final List<Committed> committed = new ArrayList<>();
@@ -44,10 +44,10 @@ final class RaftInvariants {
   ///
   /// @param knownTerm the greatest term that the recipient had shown by then
   /// @param acknowledged the last entry that it had acknowledged to this leader by then
-  record Delivery(RaftRequest request, long knownTerm, Position acknowledged) {}
+  record Delivery(RaftRequest request, long knownTerm, LogPosition acknowledged) {}
 
   /// @param term of the leader that reported it first
-  private record Committed(Position at, long term) {}
+  private record Committed(LogPosition at, long term) {}
 
   /// @param logTerm the last term whose leader may have changed the voter's log before the vote
   private record Grant(Vote vote, long logTerm) {}
@@ -62,17 +62,17 @@ final class RaftInvariants {
     final NavigableSet<Long> logTerms = new TreeSet<>(Set.of(0L));
 
     /// The last entry that it acknowledged in each term.
-    final Map<Long, Position> acknowledged = new HashMap<>();
+    final Map<Long, LogPosition> acknowledged = new HashMap<>();
 
-    Position acknowledgedIn(long leaderTerm) {
-      return acknowledged.getOrDefault(leaderTerm, Position.NONE);
+    LogPosition acknowledgedIn(long leaderTerm) {
+      return acknowledged.getOrDefault(leaderTerm, LogPosition.NONE);
     }
   }
 
   /// The leader of one term, and the parts of its log that its requests have shown.
   private static final class Leader {
     final Vote candidacy;
-    final Map<Long, Position> log = new HashMap<>();
+    final Map<Long, LogPosition> log = new HashMap<>();
     final NavigableMap<Long, List<Set<String>>> configurations = new TreeMap<>();
 
     /// The last entry of its own term that a majority has acknowledged.
@@ -172,7 +172,7 @@ final class RaftInvariants {
   /// An entry that is acknowledged in an earlier term than that of a vote was accepted before the
   /// vote, even if the acknowledgement is sent after it.
   private static void checkUpToDate(Server voter, Grant grant) {
-    Position stored = voter.acknowledgedIn(grant.logTerm());
+    LogPosition stored = voter.acknowledgedIn(grant.logTerm());
     if (grant.logTerm() < grant.vote().term() && grant.vote().last().compareTo(stored) < 0) {
       throw violation(
           "votes only for logs that are up to date",
@@ -200,12 +200,12 @@ final class RaftInvariants {
   }
 
   private void sentEntries(Leader leader, Append append) {
-    Position previous = append.previous();
+    LogPosition previous = append.previous();
     recordInLog(leader, previous);
     for (Entry entry : append.entries()) {
       recordInLog(leader, entry.at());
       checkMatches(entries, entry.at(), entry);
-      if (!previous.equals(Position.NONE)) {
+      if (!previous.equals(LogPosition.NONE)) {
         checkMatches(predecessors, entry.at(), previous);
       }
       if (!entry.voters().isEmpty()) {
@@ -219,7 +219,7 @@ final class RaftInvariants {
     commit(leader, append.commit());
   }
 
-  private static <T> void checkMatches(Map<Position, T> known, Position at, T value) {
+  private static <T> void checkMatches(Map<LogPosition, T> known, LogPosition at, T value) {
     T earlier = known.putIfAbsent(at, value);
     if (earlier != null && !earlier.equals(value)) {
       throw violation("log matching", "for " + at + " first " + earlier + ", then " + value);
@@ -238,11 +238,11 @@ final class RaftInvariants {
     }
   }
 
-  private void recordInLog(Leader leader, Position at) {
-    if (at.equals(Position.NONE)) {
+  private void recordInLog(Leader leader, LogPosition at) {
+    if (at.equals(LogPosition.NONE)) {
       return;
     }
-    Position earlier = leader.log.putIfAbsent(at.index(), at);
+    LogPosition earlier = leader.log.putIfAbsent(at.index(), at);
     if (earlier != null && !earlier.equals(at)) {
       throw violation("a leader only appends", leader + " replaced " + earlier + " by " + at);
     }
@@ -252,7 +252,7 @@ final class RaftInvariants {
   }
 
   private static void checkHas(Leader leader, Committed entry) {
-    Position at = entry.at();
+    LogPosition at = entry.at();
     boolean tooShort = leader.term() > entry.term() && leader.candidacy.last().index() < at.index();
     if (leader.term() >= entry.term()
         && (tooShort || !leader.log.getOrDefault(at.index(), at).equals(at))) {
@@ -260,7 +260,7 @@ final class RaftInvariants {
     }
   }
 
-  private void acknowledge(RaftRequest request, Position last) {
+  private void acknowledge(RaftRequest request, LogPosition last) {
     Server follower = server(request.to());
     follower.acknowledged.merge(request.term(), last, (a, b) -> a.compareTo(b) < 0 ? b : a);
     follower.grants.forEach(grant -> checkUpToDate(follower, grant));
@@ -313,7 +313,7 @@ final class RaftInvariants {
                 violation(
                     "only entries that a majority acknowledged are committed",
                     reporter + " has a majority up to index " + reporter.replicated));
-    for (Position at : uncommittedEntries(source)) {
+    for (LogPosition at : uncommittedEntries(source)) {
       if (at.index() <= index) {
         var entry = new Committed(at, reporter.term());
         committed.add(entry);
@@ -324,17 +324,17 @@ final class RaftInvariants {
 
   /// The entries of the leader from the first one that is not known to be committed to the last one
   /// that a majority has.
-  private Deque<Position> uncommittedEntries(Leader leader) {
-    Deque<Position> found = new ArrayDeque<>();
-    Position at = new Position(leader.term(), leader.replicated);
+  private Deque<LogPosition> uncommittedEntries(Leader leader) {
+    Deque<LogPosition> found = new ArrayDeque<>();
+    LogPosition at = new LogPosition(leader.term(), leader.replicated);
     while (at.index() >= committed.size()) {
       found.addFirst(at);
-      at = predecessors.getOrDefault(at, Position.NONE);
+      at = predecessors.getOrDefault(at, LogPosition.NONE);
     }
     if (found.getFirst().index() != committed.size()) {
       throw violation("log matching", "no server sent the entry before " + found.getFirst());
     }
-    if (!at.equals(Position.NONE) && !at.equals(committed.getLast().at())) {
+    if (!at.equals(LogPosition.NONE) && !at.equals(committed.getLast().at())) {
       throw violation("committed entries never change", at + " replaces " + committed.getLast());
     }
     return found;

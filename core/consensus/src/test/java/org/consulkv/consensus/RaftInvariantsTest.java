@@ -2,14 +2,14 @@ package org.consulkv.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.consulkv.consensus.RaftRequest.Position.NONE;
+import static org.consulkv.consensus.RaftRequest.LogPosition.NONE;
 
 import java.util.List;
 import java.util.Set;
 import org.consulkv.consensus.RaftInvariants.Delivery;
 import org.consulkv.consensus.RaftRequest.Append;
 import org.consulkv.consensus.RaftRequest.Entry;
-import org.consulkv.consensus.RaftRequest.Position;
+import org.consulkv.consensus.RaftRequest.LogPosition;
 import org.consulkv.consensus.RaftRequest.Reply;
 import org.consulkv.consensus.RaftRequest.Snapshot;
 import org.consulkv.consensus.RaftRequest.Vote;
@@ -217,7 +217,7 @@ class RaftInvariantsTest {
   }
 
   private static Append append(
-      String from, String to, long term, Position previous, Entry... entries) {
+      String from, String to, long term, LogPosition previous, Entry... entries) {
     return new Append(from, to, term, previous, List.of(entries), -1);
   }
 
@@ -234,7 +234,7 @@ class RaftInvariantsTest {
     return new Entry(at(term, index), List.of(), voters);
   }
 
-  private static Position at(long term, long index) {
-    return new Position(term, index);
+  private static LogPosition at(long term, long index) {
+    return new LogPosition(term, index);
   }
 }

@@ -33,17 +33,17 @@ sealed interface RaftRequest {
   long term();
 
   /// @param last the candidate's last entry
-  record Vote(String from, String to, long term, Position last) implements RaftRequest {}
+  record Vote(String from, String to, long term, LogPosition last) implements RaftRequest {}
 
-  /// @param previous [Position#NONE] if the request names no previous entry
+  /// @param previous [LogPosition#NONE] if the request names no previous entry
   record Append(
-      String from, String to, long term, Position previous, List<Entry> entries, long commit)
+      String from, String to, long term, LogPosition previous, List<Entry> entries, long commit)
       implements RaftRequest {}
 
   /// A part of a snapshot.
   ///
   /// @param done whether it is the last part
-  record Snapshot(String from, String to, long term, Position last, boolean done)
+  record Snapshot(String from, String to, long term, LogPosition last, boolean done)
       implements RaftRequest {}
 
   /// @param missing the first index after the follower's log if the reply shows it; otherwise
@@ -63,14 +63,14 @@ sealed interface RaftRequest {
   }
 
   /// Identifies an entry. A log is more up to date if the position of its last entry is greater.
-  record Position(long term, long index) implements Comparable<Position> {
-    static final Position NONE = new Position(0, -1);
+  record LogPosition(long term, long index) implements Comparable<LogPosition> {
+    static final LogPosition NONE = new LogPosition(0, -1);
 
-    private static final Comparator<Position> ORDER =
-        Comparator.comparingLong(Position::term).thenComparingLong(Position::index);
+    private static final Comparator<LogPosition> ORDER =
+        Comparator.comparingLong(LogPosition::term).thenComparingLong(LogPosition::index);
 
     @Override
-    public int compareTo(Position other) {
+    public int compareTo(LogPosition other) {
       return ORDER.compare(this, other);
     }
 
@@ -82,7 +82,7 @@ sealed interface RaftRequest {
 
   /// @param voters empty unless the entry is a configuration; in a joint configuration the new
   ///   voters and then the old ones
-  record Entry(Position at, List<String> commands, List<Set<String>> voters) {
+  record Entry(LogPosition at, List<String> commands, List<Set<String>> voters) {
     @Override
     public String toString() {
       return at + (voters.isEmpty() ? " " + commands : " voters=" + voters);
@@ -96,7 +96,7 @@ sealed interface RaftRequest {
       return switch (method) {
         case "raft.vote" -> {
           var vote = RequestVoteRequestProto.parseFrom(bytes.shared());
-          Position last = position(vote.getCandidateLastEntry());
+          LogPosition last = position(vote.getCandidateLastEntry());
           yield vote.getPreVote()
               ? Optional.empty()
               : Optional.of(new Vote(from, to, vote.getCandidateTerm(), last));
@@ -114,7 +114,7 @@ sealed interface RaftRequest {
         }
         case "raft.snapshot" -> {
           var part = InstallSnapshotRequestProto.parseFrom(bytes.shared());
-          Position last = position(part.getSnapshotChunk().getTermIndex());
+          LogPosition last = position(part.getSnapshotChunk().getTermIndex());
           yield Optional.of(
               new Snapshot(
                   from, to, part.getLeaderTerm(), last, part.getSnapshotChunk().getDone()));
@@ -155,12 +155,12 @@ sealed interface RaftRequest {
     }
   }
 
-  private static Position position(TermIndexProto at) {
-    return at.getTerm() == 0 ? Position.NONE : new Position(at.getTerm(), at.getIndex());
+  private static LogPosition position(TermIndexProto at) {
+    return at.getTerm() == 0 ? LogPosition.NONE : new LogPosition(at.getTerm(), at.getIndex());
   }
 
   private static Entry entry(LogEntryProto entry) {
-    var at = new Position(entry.getTerm(), entry.getIndex());
+    var at = new LogPosition(entry.getTerm(), entry.getIndex());
     if (entry.hasConfigurationEntry()) {
       Set<String> voters = ids(entry.getConfigurationEntry().getPeersList());
       Set<String> old = ids(entry.getConfigurationEntry().getOldPeersList());

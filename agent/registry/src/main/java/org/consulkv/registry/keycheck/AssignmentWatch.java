@@ -31,11 +31,11 @@ final class AssignmentWatch implements AutoCloseable {
   private boolean closed;
   private long digest;
   private long restoreIndex = 1;
-  private Position position = Position.START;
+  private NextPage position = NextPage.START;
 
   /// @param sum the digest of the pages so far
-  private record Position(String from, long sum, int pages) {
-    static final Position START = new Position("", 0, 0);
+  private record NextPage(String from, long sum, int pages) {
+    static final NextPage START = new NextPage("", 0, 0);
   }
 
   /// Receives all checks after each change, page by page, so that they need not fit into memory.
@@ -72,7 +72,7 @@ final class AssignmentWatch implements AutoCloseable {
   /// @param pages the number of pages that were received of the current list
   private CompletableFuture<AssignmentPage> query(long pages) {
     if (pages == 0) {
-      position = Position.START;
+      position = NextPage.START;
     }
     var page = new CompletableFuture<AssignmentPage>();
     var _ = listener.awaitRoom().thenRun(() -> fetch(page));
@@ -111,7 +111,7 @@ final class AssignmentWatch implements AutoCloseable {
       digest = UNKNOWN;
       listener.page(page.checks(), pages == 1);
       if (!page.next().isEmpty()) {
-        position = new Position(page.next(), sum, pages);
+        position = new NextPage(page.next(), sum, pages);
         return new WatchLoop.Next(pages, Duration.ZERO);
       }
       digest = listener.complete() ? UNKNOWN : sum;

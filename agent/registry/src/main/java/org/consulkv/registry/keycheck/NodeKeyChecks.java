@@ -35,7 +35,7 @@ public record NodeKeyChecks(
   /// the presence request of a client.
   ///
   /// @param claims checks that a caller may act for the node with a name
-  public static List<RemoteOperation<?, ?>> operations(RemoteOperation.Guard<String> claims) {
+  public static List<RemoteOperation<?, ?>> operations(RemoteOperation.PeerCheck<String> claims) {
     return List.of(
         forNode(RemoteOperation.read(KeyCheckCalls.ASSIGNED), Assigned::node, claims)
             .internal()
@@ -65,7 +65,7 @@ public record NodeKeyChecks(
   private static <O extends Operation, R extends @Nullable Object> RemoteOperation<O, R> forNode(
       RemoteOperation<O, R> declared,
       Function<O, String> node,
-      RemoteOperation.Guard<String> claims) {
+      RemoteOperation.PeerCheck<String> claims) {
     return declared
         .with(Trait.TRUSTS_SERVERS)
         .guardedBy((operation, peer, audit) -> claims.check(node.apply(operation), peer, audit));

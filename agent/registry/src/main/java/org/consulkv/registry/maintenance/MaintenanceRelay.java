@@ -69,7 +69,7 @@ public final class MaintenanceRelay implements Maintenance.Agents {
   /// Declares the operation with which an agent fetches a change and confirms it.
   ///
   /// @param claims checks that a caller may act for the node with a name
-  public static RemoteOperation<?, ?> operation(RemoteOperation.Guard<String> claims) {
+  public static RemoteOperation<?, ?> operation(RemoteOperation.PeerCheck<String> claims) {
     return RemoteOperation.action(MaintenanceCalls.REDEEM)
         .internal()
         .with(RemoteOperation.Trait.TRUSTS_SERVERS, RemoteOperation.Trait.IDEMPOTENT)

@@ -100,7 +100,7 @@ public record NodeCatalog(
               .shortResult());
 
   /// @param claims checks that a caller may act for the node with a name
-  public static RemoteOperation<?, ?> restartOperation(RemoteOperation.Guard<String> claims) {
+  public static RemoteOperation<?, ?> restartOperation(RemoteOperation.PeerCheck<String> claims) {
     return RemoteOperation.action(CatalogCalls.RESTART)
         .guardedBy((report, peer, audit) -> claims.check(report.node(), peer, audit))
         .auditedAs(_ -> "report")

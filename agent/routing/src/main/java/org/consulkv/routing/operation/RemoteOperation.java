@@ -37,7 +37,7 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   Predicate<R> isShort = _ -> false;
   BiFunction<O, R, R> bound = (_, result) -> result;
   Function<O, String> auditName = operation -> operation.isQuery() ? READ : "write";
-  Guard<O> guard = (_, _, _) -> {};
+  PeerCheck<O> guard = (_, _, _) -> {};
   @Nullable Permission beforeDecoding;
 
   /// A deviation from the default treatment of a call.
@@ -80,7 +80,7 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   }
 
   /// Checks a call on each server that it passes, before its token.
-  public interface Guard<O> {
+  public interface PeerCheck<O> {
     /// Throws an `ApiException` to refuse the call.
     void check(O operation, RpcPeer peer, AuditTrail audit);
   }
@@ -145,7 +145,7 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     return this;
   }
 
-  public RemoteOperation<O, R> guardedBy(Guard<O> check) {
+  public RemoteOperation<O, R> guardedBy(PeerCheck<O> check) {
     guard = check;
     return this;
   }

@@ -34,13 +34,13 @@ final class KeyChanges {
   private boolean isAvailable = true;
 
   /// The newest change that was read.
-  private Position newest = new Position(0, Instant.MIN);
+  private Moment newest = new Moment(0, Instant.MIN);
 
   private String responseIndex = "";
 
-  private record Position(long index, Instant time) {
+  private record Moment(long index, Instant time) {
     /// A cluster that has replaced the former one repeats its indexes, but not its times.
-    boolean isAfter(Position other) {
+    boolean isAfter(Moment other) {
       return index > other.index || time.isAfter(other.time);
     }
   }
@@ -98,7 +98,7 @@ final class KeyChanges {
     private final List<JsonObject> rows = new ArrayList<>();
 
     /// The newest change; null unless it is after those of earlier calls.
-    private @Nullable Position first;
+    private @Nullable Moment first;
 
     private boolean isTruncated;
 
@@ -134,7 +134,7 @@ final class KeyChanges {
     private void add(JsonObject change) {
       long index = change.number("Index");
       Instant time = change.has("Time") ? Instant.parse(change.text("Time")) : Instant.MIN;
-      var position = new Position(index, time);
+      var position = new Moment(index, time);
       if (first == null && position.isAfter(newest)) {
         first = position;
       }

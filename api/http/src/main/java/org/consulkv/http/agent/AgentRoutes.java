@@ -15,9 +15,9 @@ import org.consulkv.base.text.Splitter;
 import org.consulkv.environment.AgentException;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -56,29 +56,29 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/self")
-        .on("GET", Guard.AGENT_READ, this::self)
+        .on("GET", RouteGuard.AGENT_READ, this::self)
         .describe("readAgent", "Read the agent's configuration and state", ApiType.AGENT_SELF);
     routes
         .at("/v1/agent/members")
-        .on("GET", Guard.FILTERED, this::members)
+        .on("GET", RouteGuard.FILTERED, this::members)
         .describe("listMembers", "List the members of a gossip pool", ApiType.MEMBER.list())
         .takes(Parameter.WAN, Parameter.SEGMENT, Parameter.FILTER);
     routes
         .at("/v1/agent/metrics")
-        .on("GET", Guard.AGENT_READ, this::metrics)
+        .on("GET", RouteGuard.AGENT_READ, this::metrics)
         .describe("readMetrics", "Read the metrics", ApiType.METRICS, ApiType.TEXT)
         .takes(Parameter.FORMAT_METRICS);
     routes
         .at("/v1/agent/host")
-        .on("GET", Guard.OPERATOR_READ, this::host)
+        .on("GET", RouteGuard.OPERATOR_READ, this::host)
         .describe("readHost", "Describe the agent's machine", ApiType.OBJECT);
     routes
         .at("/v1/agent/version")
-        .on("GET", Guard.NONE, this::version)
+        .on("GET", RouteGuard.NONE, this::version)
         .describe("readVersion", "Read the agent's version", ApiType.OBJECT);
     routes
         .at("/v1/agent/ready")
-        .on("GET", Guard.NONE, this::ready)
+        .on("GET", RouteGuard.NONE, this::ready)
         .describe(
             "readReadiness",
             "Check that this server is in the Raft group and has all writes",
@@ -87,27 +87,27 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
     routes
         .at("/v1/agent/reload")
         .with(Route.Trait.LONG_RUNNING)
-        .on("PUT", Guard.AGENT_WRITE, this::reload)
+        .on("PUT", RouteGuard.AGENT_WRITE, this::reload)
         .describe("reloadAgent", "Reload the configuration");
     routes
         .at("/v1/agent/leave")
         .with(Route.Trait.LONG_RUNNING)
-        .on("PUT", Guard.AGENT_WRITE, this::leave)
+        .on("PUT", RouteGuard.AGENT_WRITE, this::leave)
         .describe("leaveCluster", "Leave the cluster and stop the agent");
     routes
         .at("/v1/agent/restart")
         .with(Route.Trait.LONG_RUNNING)
-        .on("PUT", Guard.AGENT_WRITE, this::restart)
+        .on("PUT", RouteGuard.AGENT_WRITE, this::restart)
         .describe("restartAgent", "Stop the agent for a graceful restart")
         .documentsHeader("X-Consul-Warning");
     routes
         .at("/v1/agent/token/{kind}")
-        .on("PUT", Guard.AGENT_WRITE, this::setToken)
+        .on("PUT", RouteGuard.AGENT_WRITE, this::setToken)
         .describe("setAgentToken", "Set one of the agent's tokens")
         .documentsBody(ApiType.AGENT_TOKEN);
     routes
         .at("/v1/internal/ui/agents")
-        .on("GET", Guard.FILTERED, this::agents)
+        .on("GET", RouteGuard.FILTERED, this::agents)
         .describe("uiListAgents", "List the agents with their releases", ApiType.OBJECT.list())
         .takes(Parameter.FILTER)
         .answeredBy(Placement.DATACENTER);

@@ -13,9 +13,9 @@ import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.http.agent.definition.DefinitionBodyReader;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -80,7 +80,7 @@ public final class CheckRoutes {
     List.of(
             routes
                 .at("/v1/agent/checks")
-                .on("GET", Guard.FILTERED, this::checks)
+                .on("GET", RouteGuard.FILTERED, this::checks)
                 .describe("listLocalChecks", "List the agent's health checks", ApiType.CHECK.map())
                 .takes(Parameter.FILTER)
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
@@ -88,14 +88,17 @@ public final class CheckRoutes {
             routes
                 .at("/v1/agent/check/register")
                 .orderedBy(RegistrySubjects.REGISTER_CHECK)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.check(this::register))
+                .on(
+                    "PUT",
+                    RouteGuard.DECIDED_BY_ENDPOINT,
+                    DefinitionBodyReader.check(this::register))
                 .describe("registerCheck", "Register a health check")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsBody(ApiType.CHECK_DEFINITION),
             routes
                 .at("/v1/agent/check/deregister/{id}")
                 .orderedBy(RegistrySubjects.DEREGISTER_CHECK)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::deregister)
                 .describe("deregisterCheck", "Remove a health check from the agent")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             addReport(routes, "pass", CheckStatus.PASSING),
@@ -103,7 +106,7 @@ public final class CheckRoutes {
             addReport(routes, "fail", CheckStatus.CRITICAL),
             routes
                 .at("/v1/agent/check/update/{id}")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::update)
                 .describe("updateCheck", "Set the status and output of a TTL check")
                 .takes(Parameter.PRESENCE, Parameter.WAIT)
                 .documentsHeader("X-Consul-Warning")
@@ -115,7 +118,7 @@ public final class CheckRoutes {
   private Route addReport(Routes routes, String verb, CheckStatus status) {
     return routes
         .at("/v1/agent/check/" + verb + "/{id}")
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, request -> report(request, status))
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, request -> report(request, status))
         .describe(verb + "Check", "Set a TTL check to " + status.text())
         .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
         .documentsHeader("X-Consul-Warning")

@@ -2,7 +2,7 @@ package org.consulkv.http.agent;
 
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.discovery.conflict.Conflicts;
@@ -18,13 +18,13 @@ public record ConflictRoutes(ReadHandler reading, Replacements local) {
     routes
         .at("/v1/internal/conflicts")
         .mayHavePriority(_ -> true)
-        .on("GET", Guard.OPERATOR_READ, this::ofCatalog)
+        .on("GET", RouteGuard.OPERATOR_READ, this::ofCatalog)
         .describe(
             "listConflicts", "List conflicting registrations, for consul doctor", ApiType.OBJECT)
         .answeredBy(Placement.LEADER);
     routes
         .at("/v1/internal/agent-conflicts")
-        .on("GET", Guard.AGENT_READ, this::ofAgent)
+        .on("GET", RouteGuard.AGENT_READ, this::ofAgent)
         .describe(
             "listAgentConflicts",
             "List the agent's conflicting registrations, for consul doctor",

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -51,7 +51,7 @@ public final class LocalHealthRoutes {
     RegistryChoice.declare(
         routes
             .at("/v1/agent/health/service/id/{id}")
-            .on("GET", Guard.DECIDED_BY_ENDPOINT, this::byId)
+            .on("GET", RouteGuard.DECIDED_BY_ENDPOINT, this::byId)
             .describe(
                 "readLocalHealth",
                 "Read the health of a service of the agent; the status is 429 for a warning and 503"
@@ -63,7 +63,7 @@ public final class LocalHealthRoutes {
     RegistryChoice.declare(
         routes
             .at("/v1/agent/health/service/name/{service}")
-            .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName)
+            .on("GET", RouteGuard.on(Resource.SERVICE, Access.READ), this::byName)
             .describe(
                 "listLocalHealth",
                 "Read the health of the agent's services of one name",

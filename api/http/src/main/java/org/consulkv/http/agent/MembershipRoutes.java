@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.environment.AgentException;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.runtime.Agent;
@@ -21,13 +21,13 @@ public record MembershipRoutes(Agent agent, Executor mayBlock) {
     routes
         .at("/v1/agent/join/{address}")
         .with(Route.Trait.LONG_RUNNING)
-        .on("PUT", Guard.AGENT_WRITE, this::join)
+        .on("PUT", RouteGuard.AGENT_WRITE, this::join)
         .describe("joinCluster", "Join another agent's gossip pool")
         .takes(Parameter.WAN);
     routes
         .at("/v1/agent/force-leave/{node}")
         .with(Route.Trait.LONG_RUNNING)
-        .on("PUT", Guard.OPERATOR_WRITE, this::forceLeave)
+        .on("PUT", RouteGuard.OPERATOR_WRITE, this::forceLeave)
         .describe("forceLeave", "Mark a failed member as left")
         .takes(Parameter.PRUNE, Parameter.WAN);
   }

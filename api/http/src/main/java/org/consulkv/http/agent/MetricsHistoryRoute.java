@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -17,7 +17,7 @@ public record MetricsHistoryRoute(Metrics metrics) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/metrics/history")
-        .on("GET", Guard.AGENT_READ, this::history)
+        .on("GET", RouteGuard.AGENT_READ, this::history)
         .describe("readMetricsHistory", "Read the main metrics of the last hour", ApiType.OBJECT);
   }
 

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.ports.AsyncErrors;
@@ -23,7 +23,7 @@ public record MetricsStreamRoute(Metrics metrics, Executor mayBlock) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/metrics/stream")
-        .on("GET", Guard.AGENT_READ, this::stream)
+        .on("GET", RouteGuard.AGENT_READ, this::stream)
         .describe(
             "streamMetrics", "Stream the metrics, one JSON object for each interval", ApiType.TEXT);
   }

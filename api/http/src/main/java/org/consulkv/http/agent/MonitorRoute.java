@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -20,7 +20,7 @@ public record MonitorRoute(LogStream logs) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/monitor")
-        .on("GET", Guard.AGENT_READ, this::monitor)
+        .on("GET", RouteGuard.AGENT_READ, this::monitor)
         .describe("streamLog", "Stream the agent's log", ApiType.TEXT)
         .takes(Parameter.LOGLEVEL, Parameter.LOGJSON);
   }

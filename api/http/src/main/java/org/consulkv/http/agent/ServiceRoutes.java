@@ -11,9 +11,9 @@ import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.agent.definition.DefinitionBodyReader;
 import org.consulkv.http.discovery.catalog.RegisterRoutes;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -71,20 +71,23 @@ public final class ServiceRoutes {
     List.of(
             routes
                 .at("/v1/agent/services")
-                .on("GET", Guard.FILTERED, this::services)
+                .on("GET", RouteGuard.FILTERED, this::services)
                 .describe("listLocalServices", "List the agent's services", ApiType.SERVICE.map())
                 .takes(Parameter.FILTER)
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION)
                 .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/service/{id}")
-                .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, this::service)
+                .onBlockingGet(RouteGuard.DECIDED_BY_ENDPOINT, this::service)
                 .describe("readLocalService", "Read a service of the agent", ApiType.SERVICE)
                 .with(Route.Trait.BLOCKS_ON_HASH),
             routes
                 .at("/v1/agent/service/register")
                 .orderedBy(RegistrySubjects.REGISTER_SERVICE)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.service(this::register))
+                .on(
+                    "PUT",
+                    RouteGuard.DECIDED_BY_ENDPOINT,
+                    DefinitionBodyReader.service(this::register))
                 .describe("registerService", "Register a service")
                 .takes(Parameter.REPLACE_EXISTING_CHECKS)
                 .documentsHeader("X-Consul-Warning")
@@ -93,13 +96,13 @@ public final class ServiceRoutes {
             routes
                 .at("/v1/agent/service/deregister/{id}")
                 .orderedBy(RegistrySubjects.DEREGISTER_SERVICE)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::deregister)
                 .describe("deregisterService", "Remove a service from the agent")
                 .documentsRequestHeader(RegistrantHeader.DESCRIPTION),
             routes
                 .at("/v1/agent/service/maintenance/{id}")
                 .orderedBy(RegistrySubjects.MAINTAIN_SERVICE)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::maintainService)
                 .describe(
                     "setServiceMaintenance", "Enable or disable maintenance mode for a service")
                 .takes(Parameter.ENABLE, Parameter.REASON)
@@ -107,7 +110,7 @@ public final class ServiceRoutes {
         .forEach(route -> RegistryChoice.declare(route.with(Route.Trait.REFUSES_NAMESPACES)));
     routes
         .at("/v1/agent/maintenance")
-        .on("PUT", Guard.NODE_WRITE, this::maintainNode)
+        .on("PUT", RouteGuard.NODE_WRITE, this::maintainNode)
         .describe("setNodeMaintenance", "Enable or disable maintenance mode for the node")
         .takes(Parameter.ENABLE, Parameter.REASON);
   }

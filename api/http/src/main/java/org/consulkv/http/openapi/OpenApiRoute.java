@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class OpenApiRoute {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/openapi.json")
-        .on("GET", Guard.NONE, request -> get(request, routes))
+        .on("GET", RouteGuard.NONE, request -> get(request, routes))
         .describe("readOpenApi", "Read this description", ApiType.OBJECT);
   }
 

@@ -44,7 +44,7 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
 
   private record Unknown() implements Standing {}
 
-  /// Its token is resolved, and the route's [Guard] may still deny it.
+  /// Its token is resolved, and the route's [RouteGuard] may still deny it.
   private record Identified(Caller caller) implements Standing {}
 
   /// Admitted to a step for which no token counts.
@@ -217,7 +217,7 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
 
   private boolean usesToken() {
     return request.api().access().isEnabled()
-        && request.head().method().guard().kind() != Guard.Kind.OPEN;
+        && request.head().method().guard().kind() != RouteGuard.Kind.OPEN;
   }
 
   private Envelope enclose(boolean usesToken, Charge charge, @Nullable WriteAttempt attempt) {

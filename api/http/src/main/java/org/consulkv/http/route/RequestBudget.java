@@ -46,7 +46,7 @@ public final class RequestBudget {
     Authenticator access = head.api().access();
     String secret = head.effectiveToken();
     if (!access.isEnabled()
-        || head.method().guard().kind() == Guard.Kind.OPEN
+        || head.method().guard().kind() == RouteGuard.Kind.OPEN
         || (!secret.isEmpty() && leavesDatacenter(head))
         || isKnownToHavePermission(access, secret)) {
       return GRANTED;
@@ -79,8 +79,8 @@ public final class RequestBudget {
     }
   }
 
-  /// Completes with whether this agent knows that the caller passes the route's [Guard], and never
-  /// fails.
+  /// Completes with whether this agent knows that the caller passes the route's [RouteGuard], and
+  /// never fails.
   public static CompletableFuture<Boolean> passesGuard(ApiRequest request) {
     Authenticator access = request.api().access();
     if (!access.isEnabled()) {

@@ -85,7 +85,7 @@ public final class Route {
   /// @param bodyLimit largest request body in bytes
   public record Method(
       String name,
-      Guard guard,
+      RouteGuard guard,
       Endpoint endpoint,
       long bodyLimit,
       Placement placement,
@@ -126,15 +126,15 @@ public final class Route {
   /// Adds a method. The header `Allow` lists methods in the order in which they were added.
   ///
   /// @param guard what the caller needs
-  public Route on(String method, Guard guard, Endpoint endpoint) {
-    boolean isOpen = guard.kind() == Guard.Kind.OPEN;
+  public Route on(String method, RouteGuard guard, Endpoint endpoint) {
+    boolean isOpen = guard.kind() == RouteGuard.Kind.OPEN;
     long bodyLimit = isOpen ? HttpLimits.SMALL_REQUEST_BYTES : HttpLimits.BODY_BYTES;
     return on(method, guard, endpoint, bodyLimit);
   }
 
   /// Adds a method. Any server answers a GET and the leader everything else, unless [#answeredBy]
   /// changes this.
-  public Route on(String method, Guard guard, Endpoint endpoint, long bodyLimit) {
+  public Route on(String method, RouteGuard guard, Endpoint endpoint, long bodyLimit) {
     Placement placement =
         concernsOneAgent()
             ? Placement.AGENT
@@ -145,7 +145,7 @@ public final class Route {
   }
 
   /// Adds a GET that supports blocking queries, and therefore streams.
-  public Route onBlockingGet(Guard guard, Endpoint endpoint) {
+  public Route onBlockingGet(RouteGuard guard, Endpoint endpoint) {
     return on("GET", guard, endpoint).with(Trait.BLOCKING);
   }
 
@@ -198,7 +198,8 @@ public final class Route {
     return this;
   }
 
-  /// Documents what the operation behind [Guard#LEFT_TO_OPERATION] requires, such as `key:write`.
+  /// Documents what the operation behind [RouteGuard#LEFT_TO_OPERATION] requires, such as
+  /// `key:write`.
   public Route documentsPermission(String... permissions) {
     Collections.addAll(descriptions.getLast().permissions(), permissions);
     return this;

@@ -12,7 +12,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -56,28 +56,29 @@ public record BrowsingRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/internal/ui/health")
-        .onBlockingGet(Guard.FILTERED, this::health)
+        .onBlockingGet(RouteGuard.FILTERED, this::health)
         .describe("uiReadHealth", "Summarize the health of nodes and services", ApiType.OBJECT)
         .takes(Parameter.FAILING_NODES);
     routes
         .at("/v1/internal/ui/checks")
         .onBlockingGet(
-            Guard.FILTERED, request -> reading.answer(request, new TroubledChecks.Find(), CHECKS))
+            RouteGuard.FILTERED,
+            request -> reading.answer(request, new TroubledChecks.Find(), CHECKS))
         .describe("uiListChecks", "List the checks that fail or are flapping", ApiType.OBJECT);
     routes
         .at("/v1/internal/ui/agentless")
-        .onBlockingGet(Guard.FILTERED, this::agentless)
+        .onBlockingGet(RouteGuard.FILTERED, this::agentless)
         .describe("uiListAgentless", "Read a page of the agentless instances", ApiType.OBJECT)
         .takes(Parameter.OFFSET, Parameter.SEARCH_INSTANCES, Parameter.UNCHECKED);
     // Named so that an entry of block_endpoints for folders also hides these keys.
     routes
         .at("/v1/internal/ui/folder-health")
-        .onBlockingGet(Guard.FILTERED, this::keyHealth)
+        .onBlockingGet(RouteGuard.FILTERED, this::keyHealth)
         .describe("uiReadKeyHealth", "Summarize the health of keys", ApiType.OBJECT)
         .takes(Parameter.AFTER, Parameter.ALL);
     routes
         .at("/v1/internal/ui/folder")
-        .onBlockingGet(Guard.FILTERED, this::folder)
+        .onBlockingGet(RouteGuard.FILTERED, this::folder)
         .describe("uiReadFolder", "Read a page of a folder of keys", ApiType.OBJECT)
         .takes(
             Parameter.PREFIX,
@@ -87,11 +88,11 @@ public record BrowsingRoutes(ReadHandler reading) {
             Parameter.FAILING);
     routes
         .at("/v1/internal/ui/entries")
-        .onBlockingGet(Guard.FILTERED, this::entries)
+        .onBlockingGet(RouteGuard.FILTERED, this::entries)
         .describe("uiListEntries", "Read a batch of the entries below a prefix", ApiType.ANY)
         .takes(Parameter.PREFIX, Parameter.AFTER);
     // Denies before memory is reserved for the body, and before the wait for the leader.
-    Guard aclRead = Guard.on(Resource.ACL, Access.READ);
+    RouteGuard aclRead = RouteGuard.on(Resource.ACL, Access.READ);
     routes
         .at("/v1/internal/ui/check-rules")
         .on("POST", aclRead, BrowsingRoutes::checkRules)

@@ -5,9 +5,9 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -35,7 +35,7 @@ public record UiRoutes(ReadHandler reading, String datacenter) {
     List.of(
             routes
                 .at("/v1/internal/ui/nodes")
-                .onBlockingGet(Guard.FILTERED, this::nodes)
+                .onBlockingGet(RouteGuard.FILTERED, this::nodes)
                 .describe(
                     "uiListNodes",
                     "List the nodes with their services and checks",
@@ -43,16 +43,16 @@ public record UiRoutes(ReadHandler reading, String datacenter) {
                 .takes(Parameter.FILTER),
             routes
                 .at("/v1/internal/ui/node/{node}")
-                .onBlockingGet(Guard.FILTERED, this::node)
+                .onBlockingGet(RouteGuard.FILTERED, this::node)
                 .describe("uiReadNode", "Read a node with its services and checks", ApiType.OBJECT),
             routes
                 .at("/v1/internal/ui/services")
-                .onBlockingGet(Guard.FILTERED, this::services)
+                .onBlockingGet(RouteGuard.FILTERED, this::services)
                 .describe("uiListServices", "Summarize each service", ApiType.OBJECT.list())
                 .takes(Parameter.FILTER),
             routes
                 .at("/v1/internal/ui/catalog-overview")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::overview)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::overview)
                 .describe(
                     "uiReadOverview", "Count nodes, services and checks by status", ApiType.OBJECT)
                 .documentsPermission("operator:read"))
@@ -60,7 +60,7 @@ public record UiRoutes(ReadHandler reading, String datacenter) {
 
     routes
         .at("/v1/internal/ui/gateway-services-nodes/{gateway}")
-        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayServices)
+        .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::gatewayServices)
         .describe("uiListGatewayServices", "Summarize a gateway's services", ApiType.OBJECT.list())
         .documentsPermission("service:read");
 
@@ -68,7 +68,7 @@ public record UiRoutes(ReadHandler reading, String datacenter) {
         .at("/v1/internal/ui/metrics-proxy/")
         .on(
             "GET",
-            Guard.NONE,
+            RouteGuard.NONE,
             request ->
                 request.fail(
                     new ApiException(ErrorKind.NOT_FOUND, "Metrics proxy is not enabled")));

@@ -5,8 +5,8 @@ import static org.consulkv.server.format.json.JsonTypes.INT64;
 import java.nio.file.Path;
 import org.consulkv.http.cluster.snapshot.SnapshotRoutes;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -27,7 +27,7 @@ public record FollowRoute(Path spool) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/snapshot/follow")
-        .on("PUT", Guard.ACL_WRITE, this::follow)
+        .on("PUT", RouteGuard.ACL_WRITE, this::follow)
         .describe(
             "followSnapshot",
             "Update the state from a snapshot of the cluster that it replaces",

@@ -3,8 +3,8 @@ package org.consulkv.interop.routes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -83,19 +83,19 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         .at("/v1/operator/consul-clients")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.OPERATOR_READ, this::status)
+        .on("GET", RouteGuard.OPERATOR_READ, this::status)
         .describe(
             "readConsulClients", "Read whether the Consul agents use these servers", ApiType.OBJECT)
         .takes(Parameter.TRY_TLS)
-        .on("PUT", Guard.OPERATOR_WRITE, this::choose)
+        .on("PUT", RouteGuard.OPERATOR_WRITE, this::choose)
         .describe("setConsulClientsMode", "Show the servers to the Consul agents, or hide them")
         .takes(Parameter.MODE)
-        .on("DELETE", Guard.OPERATOR_WRITE, this::retire)
+        .on("DELETE", RouteGuard.OPERATOR_WRITE, this::retire)
         .describe("retireServers", "Make all paused servers leave the pool and stop");
     routes
         .at("/v1/operator/consul-clients/stopped")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("PUT", Guard.OPERATOR_WRITE, this::announceStopped)
+        .on("PUT", RouteGuard.OPERATOR_WRITE, this::announceStopped)
         .describe("announceStoppedServers", "Declare the stopped Consul servers failed");
   }
 

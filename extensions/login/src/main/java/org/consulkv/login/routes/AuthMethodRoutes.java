@@ -12,8 +12,8 @@ import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -46,45 +46,45 @@ public record AuthMethodRoutes(ReadHandler reading) {
         request -> delete(request, new AuthMethodOperations.DeleteRule(id(request)));
     routes
         .at("/v1/acl/auth-method")
-        .on("PUT", Guard.ACL_WRITE, writeMethod)
+        .on("PUT", RouteGuard.ACL_WRITE, writeMethod)
         .describe("createAuthMethod", "Create or replace an auth method", ApiType.AUTH_METHOD)
         .documentsBody(ApiType.AUTH_METHOD);
     routes
         .at("/v1/acl/binding-rule")
-        .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeRule)
+        .on("PUT", RouteGuard.ACL_WRITE, AuthMethodRoutes::writeRule)
         .describe("createBindingRule", "Create a binding rule", ApiType.BINDING_RULE)
         .documentsBody(ApiType.BINDING_RULE);
     List.of(
             routes
                 .at("/v1/acl/auth-method/{name}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::method)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::method)
                 .describe("readAuthMethod", "Read an auth method", ApiType.AUTH_METHOD)
                 .documentsPermission("acl:read")
-                .on("PUT", Guard.ACL_WRITE, writeMethod)
+                .on("PUT", RouteGuard.ACL_WRITE, writeMethod)
                 .describe("updateAuthMethod", "Replace an auth method", ApiType.AUTH_METHOD)
                 .documentsBody(ApiType.AUTH_METHOD)
-                .on("DELETE", Guard.ACL_WRITE, deleteMethod)
+                .on("DELETE", RouteGuard.ACL_WRITE, deleteMethod)
                 .describe(
                     "deleteAuthMethod",
                     "Delete an auth method with its binding rules and tokens",
                     ApiType.BOOL),
             routes
                 .at("/v1/acl/auth-methods")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::methods)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::methods)
                 .describe("listAuthMethods", "List the auth methods", ApiType.AUTH_METHOD.list())
                 .documentsPermission("acl:read"),
             routes
                 .at("/v1/acl/binding-rule/{id}")
                 .onBlockingGet(ACL_READ, this::rule)
                 .describe("readBindingRule", "Read a binding rule", ApiType.BINDING_RULE)
-                .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeRule)
+                .on("PUT", RouteGuard.ACL_WRITE, AuthMethodRoutes::writeRule)
                 .describe("updateBindingRule", "Replace a binding rule", ApiType.BINDING_RULE)
                 .documentsBody(ApiType.BINDING_RULE)
-                .on("DELETE", Guard.ACL_WRITE, deleteRule)
+                .on("DELETE", RouteGuard.ACL_WRITE, deleteRule)
                 .describe("deleteBindingRule", "Delete a binding rule", ApiType.BOOL),
             routes
                 .at("/v1/acl/binding-rules")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::rules)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::rules)
                 .describe("listBindingRules", "List the binding rules", ApiType.BINDING_RULE.list())
                 .takes(Parameter.AUTHMETHOD)
                 .documentsPermission("acl:read"))

@@ -5,8 +5,8 @@ import static org.consulkv.http.security.acl.AclRequests.withBody;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.security.acl.AclRequests;
@@ -42,26 +42,26 @@ public final class LoginRoutes {
     routes.define(ApiType.OIDC_CALLBACK, OidcCallback.JSON);
     routes
         .at("/v1/acl/login")
-        .on("POST", Guard.NONE, login)
+        .on("POST", RouteGuard.NONE, login)
         .describe("logIn", "Exchange a bearer token of an auth method for a token", ApiType.TOKEN)
         .documentsBody(ApiType.LOGIN);
     routes
         .at("/v1/acl/logout")
-        .on("POST", Guard.NONE, logout)
+        .on("POST", RouteGuard.NONE, logout)
         .describe("logOut", "Delete the token of a login", ApiType.BOOL);
     routes
         .at("/v1/acl/oidc/auth-url")
-        .on("POST", Guard.NONE, begin, MAX_BEGIN_BYTES)
+        .on("POST", RouteGuard.NONE, begin, MAX_BEGIN_BYTES)
         .describe("beginOidcLogin", "Begin a login with OpenID Connect", ApiType.OIDC_URL)
         .documentsBody(ApiType.OIDC_REQUEST);
     routes
         .at("/v1/acl/oidc/callback")
-        .on("POST", Guard.NONE, complete, MAX_CALLBACK_BYTES)
+        .on("POST", RouteGuard.NONE, complete, MAX_CALLBACK_BYTES)
         .describe("completeOidcLogin", "Complete a login with OpenID Connect", ApiType.TOKEN)
         .documentsBody(ApiType.OIDC_CALLBACK);
     routes
         .at("/v1/internal/ui/oidc-auth-methods")
-        .on("GET", Guard.NONE, LoginRoutes::providers)
+        .on("GET", RouteGuard.NONE, LoginRoutes::providers)
         .describe(
             "uiListOidcMethods", "List the auth methods for OpenID Connect", ApiType.OBJECT.list());
   }

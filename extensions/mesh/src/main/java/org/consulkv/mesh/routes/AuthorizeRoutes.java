@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -39,7 +39,7 @@ public record AuthorizeRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/intentions/check")
-        .on("GET", Guard.LEFT_TO_OPERATION, guarded(this::check))
+        .on("GET", RouteGuard.LEFT_TO_OPERATION, guarded(this::check))
         .describe(
             "checkIntention",
             "Check whether one service may connect to another",
@@ -55,7 +55,7 @@ public record AuthorizeRoutes(ReadHandler reading) {
         .at("/v1/agent/connect/authorize")
         .on(
             "POST",
-            Guard.of("service:write", _ -> Permission.NONE),
+            RouteGuard.of("service:write", _ -> Permission.NONE),
             guarded(request ->
                 request.decode(
                     ConnectRequests.UNDECODABLE,

@@ -10,8 +10,8 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -32,20 +32,20 @@ public record CaRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/ca/roots")
-        .onBlockingGet(Guard.NONE, guarded(this::roots))
+        .onBlockingGet(RouteGuard.NONE, guarded(this::roots))
         .describe("listRoots", "List the root certificates", ApiType.ROOTS, ApiType.TEXT)
         .takes(Parameter.PEM)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/agent/connect/ca/roots")
-        .onBlockingGet(Guard.NONE, guarded(this::roots))
+        .onBlockingGet(RouteGuard.NONE, guarded(this::roots))
         .describe("listAgentRoots", "List the root certificates", ApiType.ROOTS)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/connect/ca/configuration")
-        .onBlockingGet(Guard.OPERATOR_WRITE, guarded(this::configuration))
+        .onBlockingGet(RouteGuard.OPERATOR_WRITE, guarded(this::configuration))
         .describe("readCaConfiguration", "Read the CA configuration", ApiType.CA_CONFIGURATION)
-        .on("PUT", Guard.OPERATOR_WRITE, guarded(this::configure))
+        .on("PUT", RouteGuard.OPERATOR_WRITE, guarded(this::configure))
         .describe("updateCaConfiguration", "Configure the certificate authority")
         .documentsBody(ApiType.CA_CONFIGURATION);
   }

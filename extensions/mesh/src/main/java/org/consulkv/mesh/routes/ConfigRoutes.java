@@ -7,7 +7,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -35,13 +35,13 @@ public record ConfigRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/config")
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::put)
         .describe("writeConfigEntry", "Write a configuration entry", ApiType.BOOL)
         .takes(Parameter.CAS)
         .documentsBody(ApiType.CONFIG_ENTRY);
     routes
         .at("/v1/config/{kind}")
-        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
+        .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::get)
         .describe(
             "listConfigEntries",
             "List the configuration entries of a kind",
@@ -50,7 +50,7 @@ public record ConfigRoutes(ReadHandler reading) {
         .documentsPermission("service:read")
         .describeBelow(
             "/{name}", "readConfigEntry", "Read a configuration entry", ApiType.CONFIG_ENTRY)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, this::delete)
+        .on("DELETE", RouteGuard.DECIDED_BY_ENDPOINT, this::delete)
         .describeBelow(
             "/{name}",
             "deleteConfigEntry",

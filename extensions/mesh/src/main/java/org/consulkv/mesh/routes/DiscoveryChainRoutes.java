@@ -6,8 +6,8 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.ApiType;
@@ -30,7 +30,7 @@ public record DiscoveryChainRoutes(ReadHandler reading, CaRoutes ca) {
           (json, compiled) -> ConfigJson.write(json, Fields.NONE.with("Chain", compiled.chain())));
 
   public void addTo(Routes routes) {
-    Guard read = Guard.on(Resource.SERVICE, Access.READ);
+    RouteGuard read = RouteGuard.on(Resource.SERVICE, Access.READ);
     routes
         .at("/v1/discovery-chain/{service}")
         .onBlockingGet(read, guarded(request -> answer(request, ChainOverrides.NONE)))

@@ -14,8 +14,8 @@ import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -40,38 +40,38 @@ public record IntentionRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/intentions")
-        .onBlockingGet(Guard.FILTERED, guarded(this::list))
+        .onBlockingGet(RouteGuard.FILTERED, guarded(this::list))
         .describe("listIntentions", "List the intentions", ApiType.INTENTION.list())
         .takes(Parameter.FILTER)
-        .on("POST", Guard.DECIDED_BY_ENDPOINT, guarded(this::create))
+        .on("POST", RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::create))
         .describe("createIntention", "Create an intention with an id", ApiType.CREATED)
         .documentsBody(ApiType.INTENTION)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/connect/intentions/{id}")
-        .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(this::getById))
+        .onBlockingGet(RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::getById))
         .describe("readIntentionById", "Read an intention by its id", ApiType.INTENTION)
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, guarded(this::update))
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::update))
         .describe("updateIntentionById", "Replace an intention by its id", ApiType.CREATED)
         .documentsBody(ApiType.INTENTION)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, guarded(this::deleteById))
+        .on("DELETE", RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::deleteById))
         .describe("deleteIntentionById", "Delete an intention by its id", ApiType.BOOL);
     routes
         .at("/v1/connect/intentions/exact")
-        .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(this::get))
+        .onBlockingGet(RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::get))
         .describe("readIntention", "Read an intention", ApiType.INTENTION)
         .takes(Parameter.SOURCE, Parameter.DESTINATION)
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, guarded(this::put))
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::put))
         .describe("writeIntention", "Write an intention", ApiType.BOOL)
         .takes(Parameter.SOURCE, Parameter.DESTINATION)
         .documentsBody(ApiType.INTENTION)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, guarded(this::delete))
+        .on("DELETE", RouteGuard.DECIDED_BY_ENDPOINT, guarded(this::delete))
         .describe("deleteIntention", "Delete an intention", ApiType.BOOL)
         .takes(Parameter.SOURCE, Parameter.DESTINATION);
     routes
         .at("/v1/connect/intentions/match")
         .onBlockingGet(
-            Guard.of(
+            RouteGuard.of(
                 "intention:read",
                 request -> IntentionReads.Matching.permission(matchedServices(request))),
             guarded(this::match))

@@ -13,9 +13,9 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -60,7 +60,7 @@ public final class LeafRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/connect/ca/leaf/{service}")
-        .onBlockingGet(Guard.on(Resource.SERVICE, Access.WRITE), this::get)
+        .onBlockingGet(RouteGuard.on(Resource.SERVICE, Access.WRITE), this::get)
         .describe("readLeaf", "Get a certificate and its key for a service", ApiType.LEAF)
         .takes(Parameter.DC)
         .with(Route.Trait.REFUSES_NAMESPACES);

@@ -4,8 +4,8 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequiredPath;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -23,12 +23,12 @@ record TopologyRoutes(ReadHandler reading) {
     // A denial takes precedence over the errors about `?kind`.
     routes
         .at("/v1/internal/ui/service-topology/{service}")
-        .onBlockingGet(Guard.on(Resource.SERVICE, Access.READ), this::topology)
+        .onBlockingGet(RouteGuard.on(Resource.SERVICE, Access.READ), this::topology)
         .describe("uiReadTopology", "List upstreams and downstreams", ApiType.OBJECT)
         .takes(Parameter.KIND);
     routes
         .at("/v1/internal/ui/gateway-intentions/{gateway}")
-        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayIntentions)
+        .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::gatewayIntentions)
         .describe(
             "uiListGatewayIntentions", "List a gateway's intentions", ApiType.INTENTION.list())
         .documentsPermission("service:read");

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -38,11 +38,11 @@ public final class DiagnosticsRoutes {
     routes
         .at("/v1/agent/debug/threads")
         .with(Route.Trait.LONG_RUNNING)
-        .on("GET", Guard.OPERATOR_READ, this::threads)
+        .on("GET", RouteGuard.OPERATOR_READ, this::threads)
         .describe("dumpThreads", "Take a thread dump of the agent", ApiType.TEXT);
     routes
         .at("/v1/agent/debug/recording")
-        .on("GET", Guard.OPERATOR_READ, this::record)
+        .on("GET", RouteGuard.OPERATOR_READ, this::record)
         .describe("recordFlight", "Take a flight recording of the agent's JVM", ApiType.BYTES)
         .takes(Parameter.SECONDS);
   }

@@ -4,8 +4,8 @@ import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
 import java.util.List;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.runtime.diagnostics.Diagnostics;
@@ -135,18 +135,18 @@ public record DoctorRoutes(Diagnostics diagnostics) {
     routes
         .at("/v1/agent/vitals")
         .with(Route.Trait.LONG_RUNNING)
-        .on("GET", Guard.AGENT_READ, this::agent)
+        .on("GET", RouteGuard.AGENT_READ, this::agent)
         .describe("examineAgent", "Examine the agent, for consul doctor", ApiType.OBJECT);
     routes
         .at("/v1/operator/vitals")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.OPERATOR_READ, this::servers)
+        .on("GET", RouteGuard.OPERATOR_READ, this::servers)
         .describe("examineServers", "Examine each server, for consul doctor", ApiType.OBJECT.list())
         .answeredBy(Placement.AGENT);
     routes
         .at("/v1/internal/faults")
-        .on("GET", Guard.NONE, this::faults)
+        .on("GET", RouteGuard.NONE, this::faults)
         .describe(
             "listFaults",
             "List the faults that prevent the agent from verifying tokens",

@@ -9,7 +9,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -34,7 +34,7 @@ public record ActivityRoutes(ReadHandler reading, Clock clock) {
   public void addTo(Routes routes) {
     routes
         .at(ActivityStream.PATH)
-        .onBlockingGet(Guard.FILTERED, this::read)
+        .onBlockingGet(RouteGuard.FILTERED, this::read)
         .describe("listActivity", "List what has happened in the cluster", ApiType.ACTIVITY_PAGE)
         .takes(
             Parameter.SINCE,

@@ -4,7 +4,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -20,7 +20,7 @@ public record OutageRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/health/outages")
-        .on("GET", Guard.FILTERED, this::list)
+        .on("GET", RouteGuard.FILTERED, this::list)
         .describe(
             "listOutages",
             "List the services and keys that were removed while they were failing",
@@ -29,7 +29,7 @@ public record OutageRoutes(ReadHandler reading) {
             Parameter.SERVICE_OUTAGE, Parameter.STALE, Parameter.CONSISTENT, Parameter.MAX_STALE);
     routes
         .at("/v1/health/outages/dismiss")
-        .on("PUT", Guard.LEFT_TO_OPERATION, OutageRoutes::dismiss)
+        .on("PUT", RouteGuard.LEFT_TO_OPERATION, OutageRoutes::dismiss)
         .describe("dismissOutage", "End the outage of a removed service or key", ApiType.BOOL)
         .takes(Parameter.SERVICE_OUTAGE, Parameter.KEY_OUTAGE)
         .documentsPermission("service:write or key:write");

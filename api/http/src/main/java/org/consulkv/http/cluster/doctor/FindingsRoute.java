@@ -19,7 +19,7 @@ import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Subrequest;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -63,7 +63,7 @@ public final class FindingsRoute {
   public void addTo(Routes routes) {
     routes
         .at("/v1/internal/doctor")
-        .on("GET", Guard.NONE, this::findings)
+        .on("GET", RouteGuard.NONE, this::findings)
         .describe("listFindings", "Diagnose the agent and its cluster", ApiType.OBJECT)
         .takes(Parameter.IGNORE)
         .answeredBy(Placement.AGENT);

@@ -11,10 +11,10 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route.Trait;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -46,7 +46,7 @@ public record EventRoutes(ReadHandler reading, UserEvents events) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/event/fire/{name}")
-        .on("PUT", Guard.on(Resource.EVENT, Access.WRITE), this::fire)
+        .on("PUT", RouteGuard.on(Resource.EVENT, Access.WRITE), this::fire)
         .describe("fireEvent", "Send an event to the agents", ApiType.USER_EVENT)
         .takes(Parameter.NODE, Parameter.SERVICE, Parameter.TAG_EVENT)
         .documentsBody(ApiType.BYTES)
@@ -54,7 +54,7 @@ public record EventRoutes(ReadHandler reading, UserEvents events) {
         .answeredBy(Placement.DATACENTER);
     routes
         .at("/v1/event/list")
-        .onBlockingGet(Guard.FILTERED, this::list)
+        .onBlockingGet(RouteGuard.FILTERED, this::list)
         .describe(
             "listEvents", "List the last events that the agent received", ApiType.USER_EVENT.list())
         .takes(Parameter.NAME)

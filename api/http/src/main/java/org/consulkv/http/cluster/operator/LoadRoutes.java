@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -60,13 +60,13 @@ public record LoadRoutes(
     routes
         .at("/v1/operator/top/callers")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.OPERATOR_READ, this::callers)
+        .on("GET", RouteGuard.OPERATOR_READ, this::callers)
         .describe("listCallers", "List the callers that cause the load", ApiType.CLUSTER_LOAD)
         .answeredBy(Placement.DATACENTER);
     routes
         .at("/v1/operator/top/prefixes")
         .with(Route.Trait.FOR_OPERATORS)
-        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::prefixes)
+        .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::prefixes)
         .describe("listLargestPrefixes", "List the largest folders and keys", ApiType.PREFIX_USAGE)
         .takes(Parameter.PREFIX)
         .documentsPermission("operator:read");
@@ -74,19 +74,19 @@ public record LoadRoutes(
         .at("/v1/operator/token-limits")
         .with(Route.Trait.FOR_OPERATORS)
         .onBlockingGet(
-            Guard.LEFT_TO_OPERATION,
+            RouteGuard.LEFT_TO_OPERATION,
             request -> reading.answer(request, new LoadOperations.Limits(), LIMITS))
         .describe("listTokenLimits", "List the per-token rate limits", ApiType.TOKEN_LIMIT.list())
         .documentsPermission("operator:read");
     routes
         .at("/v1/operator/token-limit/{accessor}")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("PUT", Guard.OPERATOR_WRITE, LoadRoutes::setLimit)
+        .on("PUT", RouteGuard.OPERATOR_WRITE, LoadRoutes::setLimit)
         .describe("setTokenLimit", "Set the rate limit of a token", ApiType.BOOL)
         .documentsBody(ApiType.TOKEN_RATE)
         .on(
             "DELETE",
-            Guard.OPERATOR_WRITE,
+            RouteGuard.OPERATOR_WRITE,
             request -> request.respond(new LoadOperations.DeleteLimit(request.restText()), FLAG))
         .describe("deleteTokenLimit", "Remove the rate limit of a token", ApiType.BOOL);
   }

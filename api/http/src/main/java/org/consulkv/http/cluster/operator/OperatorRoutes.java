@@ -10,8 +10,8 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -41,7 +41,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
-            Guard.OPERATOR_READ,
+            RouteGuard.OPERATOR_READ,
             query(new RaftOperations.Configuration(), RaftConfiguration.JSON))
         .describe(
             "readRaftConfiguration",
@@ -52,7 +52,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .at("/v1/operator/raft/peer")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
-        .on("DELETE", Guard.LEFT_TO_OPERATION, OperatorRoutes::removePeer)
+        .on("DELETE", RouteGuard.LEFT_TO_OPERATION, OperatorRoutes::removePeer)
         .describe("removePeer", "Remove a server from the Raft group")
         .takes(Parameter.ID, Parameter.ADDRESS)
         .documentsPermission("operator:write");
@@ -60,20 +60,20 @@ public record OperatorRoutes(ReadHandler reading) {
         .at("/v1/operator/raft/transfer-leader")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
-        .on("POST", Guard.LEFT_TO_OPERATION, OperatorRoutes::transferLeader)
+        .on("POST", RouteGuard.LEFT_TO_OPERATION, OperatorRoutes::transferLeader)
         .describe(
             "transferLeader", "Transfer leadership to another server", ApiType.LEADER_TRANSFER)
         .takes(Parameter.ID)
         .documentsPermission("operator:write")
         // Consul 1.10 does not have this endpoint, and later releases do not support GET.
-        .on("GET", Guard.NONE, request -> request.send(Response.of(404).outsideRoutes()));
+        .on("GET", RouteGuard.NONE, request -> request.send(Response.of(404).outsideRoutes()));
     routes
         .at("/v1/operator/raft/checksums")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
-            Guard.LEFT_TO_OPERATION,
+            RouteGuard.LEFT_TO_OPERATION,
             request -> request.respond(new RaftOperations.Checksums(), CHECKSUM.list()))
         .describe("listChecksums", "List the last checksums of a server's state", ApiType.ANY)
         .documentsPermission("operator:read")
@@ -83,14 +83,14 @@ public record OperatorRoutes(ReadHandler reading) {
         .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
-            Guard.of("operator:read", _ -> AutopilotOperations.READ),
+            RouteGuard.of("operator:read", _ -> AutopilotOperations.READ),
             query(new AutopilotOperations.Configuration(), AutopilotJson.CONFIG))
         .describe(
             "readAutopilot", "Read the autopilot configuration", ApiType.AUTOPILOT_CONFIGURATION)
         .takes(Parameter.STALE, Parameter.CONSISTENT)
         .on(
             "PUT",
-            Guard.of("operator:write", _ -> AutopilotOperations.WRITE),
+            RouteGuard.of("operator:write", _ -> AutopilotOperations.WRITE),
             OperatorRoutes::configure)
         .describe("updateAutopilot", "Configure autopilot", ApiType.BOOL)
         .takes(Parameter.CAS)
@@ -98,7 +98,7 @@ public record OperatorRoutes(ReadHandler reading) {
     routes
         .at("/v1/operator/autopilot/health")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.LEFT_TO_OPERATION, OperatorRoutes::health)
+        .on("GET", RouteGuard.LEFT_TO_OPERATION, OperatorRoutes::health)
         .describe("readClusterHealth", "Read the health of the servers", ApiType.CLUSTER_HEALTH)
         .documentsStatus(429)
         .documentsPermission("operator:read");
@@ -107,7 +107,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
-            Guard.LEFT_TO_OPERATION,
+            RouteGuard.LEFT_TO_OPERATION,
             request -> request.respond(new AutopilotOperations.State(), AutopilotJson.STATE))
         .describe(
             "readAutopilotState",

@@ -1,8 +1,8 @@
 package org.consulkv.http.cluster.operator;
 
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.routing.router.CallOptions;
@@ -18,7 +18,7 @@ public record UpgradeRoutes(ClusterUpgrade upgrade) {
         .at("/v1/operator/upgrade")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.OPERATOR_READ, this::status)
+        .on("GET", RouteGuard.OPERATOR_READ, this::status)
         .describe(
             "readUpgradeStatus",
             "Read the state version, and the versions that the servers support",
@@ -28,7 +28,7 @@ public record UpgradeRoutes(ClusterUpgrade upgrade) {
         .at("/v1/operator/upgrade/finalize")
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
-        .on("POST", Guard.OPERATOR_WRITE, this::finalizeUpgrade)
+        .on("POST", RouteGuard.OPERATOR_WRITE, this::finalizeUpgrade)
         .describe(
             "finalizeUpgrade",
             "Finalize an upgrade, which prevents a downgrade",

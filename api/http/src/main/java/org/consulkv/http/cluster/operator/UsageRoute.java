@@ -16,8 +16,8 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -60,7 +60,7 @@ public final class UsageRoute {
     routes
         .at(PATH)
         .with(Route.Trait.FOR_OPERATORS)
-        .onBlockingGet(Guard.OPERATOR_READ, this::get)
+        .onBlockingGet(RouteGuard.OPERATOR_READ, this::get)
         .describe("readUsage", "Count the nodes, services and instances", ApiType.DATACENTER_USAGE)
         .takes(Parameter.GLOBAL);
   }

@@ -8,8 +8,8 @@ import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.schema.ApiType;
@@ -30,11 +30,11 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/snapshot")
-        .on("GET", Guard.ACL_WRITE, this::save)
+        .on("GET", RouteGuard.ACL_WRITE, this::save)
         .describe("saveSnapshot", "Save a snapshot of the state", ApiType.BYTES)
         .takes(Parameter.STALE, Parameter.FORMAT_SNAPSHOT)
         .documentsHeader("X-Consul-Index")
-        .on("PUT", Guard.ACL_WRITE, this::restore)
+        .on("PUT", RouteGuard.ACL_WRITE, this::restore)
         .describe("restoreSnapshot", "Restore the state from a snapshot")
         .takes(Parameter.FORCE)
         .documentsBody(ApiType.BYTES)
@@ -43,7 +43,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
 
     routes
         .at("/v1/internal/ui/snapshot-schedule")
-        .on("GET", Guard.LEFT_TO_OPERATION, SnapshotRoutes::schedule)
+        .on("GET", RouteGuard.LEFT_TO_OPERATION, SnapshotRoutes::schedule)
         .describe(
             "uiReadSnapshotSchedule", "Read the results of scheduled snapshots", ApiType.OBJECT)
         .documentsPermission("operator:read");

@@ -4,8 +4,8 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -22,14 +22,14 @@ public final class StatusRoutes {
     routes
         .at("/v1/status/leader")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.NONE, of(new RaftOperations.Leader(), TEXT))
+        .on("GET", RouteGuard.NONE, of(new RaftOperations.Leader(), TEXT))
         .describe(
             "readLeader", "Read the address of the leader; empty if there is none", ApiType.STRING)
         .takes(Parameter.STALE);
     routes
         .at("/v1/status/peers")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.NONE, of(new RaftOperations.Peers(), TEXTS))
+        .on("GET", RouteGuard.NONE, of(new RaftOperations.Peers(), TEXTS))
         .describe("listPeers", "List the addresses of the voting servers", ApiType.STRING.list())
         .takes(Parameter.STALE);
   }

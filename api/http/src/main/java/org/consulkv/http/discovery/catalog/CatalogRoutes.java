@@ -14,9 +14,9 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.ApiType;
@@ -82,13 +82,13 @@ public final class CatalogRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/catalog/datacenters")
-        .on("GET", Guard.NONE, this::datacenters)
+        .on("GET", RouteGuard.NONE, this::datacenters)
         .describe("listDatacenters", "List the datacenters, nearest first", ApiType.STRING.list())
         .with(Route.Trait.CACHED);
     Route services =
         routes
             .at("/v1/catalog/services")
-            .onBlockingGet(Guard.FILTERED, this::services)
+            .onBlockingGet(RouteGuard.FILTERED, this::services)
             .describe(
                 "listServices",
                 "List the services with their tags; filter selects instances",
@@ -97,14 +97,14 @@ public final class CatalogRoutes {
     Route service =
         routes
             .at("/v1/catalog/service/{service}")
-            .onBlockingGet(Guard.FILTERED, request -> instances(request, false))
+            .onBlockingGet(RouteGuard.FILTERED, request -> instances(request, false))
             .describe(
                 "listInstances", "List the instances of a service", ApiType.CATALOG_INSTANCE.list())
             .takes(Parameter.TAG, Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER);
     List.of(
             routes
                 .at("/v1/catalog/nodes")
-                .onBlockingGet(Guard.FILTERED, this::nodes)
+                .onBlockingGet(RouteGuard.FILTERED, this::nodes)
                 .describe("listNodes", "List the nodes", ApiType.NODE.list())
                 .takes(Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
@@ -114,7 +114,7 @@ public final class CatalogRoutes {
                 Route.Trait.VIEWED),
             routes
                 .at("/v1/catalog/node/{node}")
-                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE))
+                .onBlockingGet(RouteGuard.FILTERED, request -> node(request, NODE))
                 .describe(
                     "readNode",
                     "Read a node with its services by id",
@@ -122,7 +122,7 @@ public final class CatalogRoutes {
                 .takes(Parameter.FILTER),
             routes
                 .at("/v1/catalog/connect/{service}")
-                .onBlockingGet(Guard.FILTERED, request -> instances(request, true))
+                .onBlockingGet(RouteGuard.FILTERED, request -> instances(request, true))
                 .describe(
                     "listMeshInstances",
                     "List the proxies and native instances of a service",
@@ -131,7 +131,7 @@ public final class CatalogRoutes {
                 .with(Route.Trait.CACHED_AND_REFRESHED),
             routes
                 .at("/v1/catalog/gateway-services/{gateway}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayServices)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::gatewayServices)
                 .describe(
                     "listGatewayServices",
                     "List the services of a gateway",
@@ -139,7 +139,7 @@ public final class CatalogRoutes {
                 .documentsPermission("service:read"),
             routes
                 .at("/v1/catalog/node-services/{node}")
-                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE_LIST))
+                .onBlockingGet(RouteGuard.FILTERED, request -> node(request, NODE_LIST))
                 .describe(
                     "listNodeServices",
                     "List the services of a node",

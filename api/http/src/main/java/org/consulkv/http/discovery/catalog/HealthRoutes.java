@@ -12,10 +12,10 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -96,24 +96,24 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/health/removal-brake")
-        .on("GET", Guard.FILTERED, HealthRoutes::removalBrake)
+        .on("GET", RouteGuard.FILTERED, HealthRoutes::removalBrake)
         .describe(
             "readRemovalBrake", "List the suspended automatic removals", ApiType.REMOVAL_BRAKE);
 
     List.of(
             routes
                 .at("/v1/health/node/{node}")
-                .onBlockingGet(Guard.FILTERED, this::nodeChecks)
+                .onBlockingGet(RouteGuard.FILTERED, this::nodeChecks)
                 .describe("listNodeChecks", "List the checks of a node", ApiType.CHECK.list())
                 .takes(Parameter.FILTER, Parameter.DETAILS_HEALTH),
             routes
                 .at("/v1/health/checks/{service}")
-                .onBlockingGet(Guard.FILTERED, this::serviceChecks)
+                .onBlockingGet(RouteGuard.FILTERED, this::serviceChecks)
                 .describe("listServiceChecks", "List the checks of a service", ApiType.CHECK.list())
                 .takes(CHECK_OPTIONS),
             routes
                 .at("/v1/health/state/{state}")
-                .onBlockingGet(Guard.FILTERED, this::checksInState)
+                .onBlockingGet(RouteGuard.FILTERED, this::checksInState)
                 .describe(
                     "listChecksInState",
                     "List the checks with a status, or \"any\"",
@@ -127,7 +127,8 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
     routes
         .at("/v1/health/thresholds")
         .onBlockingGet(
-            Guard.FILTERED, call -> reading.answer(call, new ThresholdReport.All(), THRESHOLDS))
+            RouteGuard.FILTERED,
+            call -> reading.answer(call, new ThresholdReport.All(), THRESHOLDS))
         .describe(
             "listBelowThreshold",
             "List the services and key prefixes that are below their health threshold",
@@ -135,7 +136,7 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
     List.of(
             routes
                 .at("/v1/health/service/{service}")
-                .onBlockingGet(Guard.FILTERED, request -> health(request, Target.DIRECT))
+                .onBlockingGet(RouteGuard.FILTERED, request -> health(request, Target.DIRECT))
                 .describe(
                     "listInstanceHealth",
                     "List the instances of a service with their checks",
@@ -145,7 +146,8 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
                 .with(Route.Trait.VIEWED),
             routes
                 .at("/v1/health/connect/{service}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, request -> health(request, Target.CONNECT))
+                .onBlockingGet(
+                    RouteGuard.LEFT_TO_OPERATION, request -> health(request, Target.CONNECT))
                 .describe(
                     "listMeshHealth",
                     "List the proxies and native instances of a service with their checks",
@@ -154,7 +156,8 @@ public record HealthRoutes(ReadHandler reading, boolean streaming) {
                 .documentsPermission("service:read"),
             routes
                 .at("/v1/health/ingress/{service}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, request -> health(request, Target.INGRESS))
+                .onBlockingGet(
+                    RouteGuard.LEFT_TO_OPERATION, request -> health(request, Target.INGRESS))
                 .describe(
                     "listIngressHealth",
                     "List the ingress gateways of a service with their checks",

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.BodyDecoder;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
@@ -35,7 +35,7 @@ public record RegisterRoutes(String datacenter) {
                 RegisterRoutes::mayFailCheck,
                 body -> WriteSubject.of(registration(body).command())))
         .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::register)
         .describe(
             "registerInCatalog", "Write a node, a service and checks to the catalog", ApiType.BOOL)
         .documentsBody(ApiType.REGISTRATION)
@@ -47,7 +47,7 @@ public record RegisterRoutes(String datacenter) {
             WriteSubjects.ofBody(
                 _ -> true, body -> WriteSubject.of(deregistration(body).command())))
         .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::deregister)
         .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
         .documentsBody(ApiType.DEREGISTRATION)
         .with(Route.Trait.REFUSES_NAMESPACES);
@@ -55,7 +55,7 @@ public record RegisterRoutes(String datacenter) {
         .at("/v1/catalog/maintenance/{node}")
         .with(Route.Trait.LONG_RUNNING)
         .orderedBy(WriteSubjects.ofTarget(_ -> true, request -> change(request).subjects()))
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::maintain)
         .describe(
             "setCatalogMaintenance",
             "Enable or disable maintenance mode for any node or instance",

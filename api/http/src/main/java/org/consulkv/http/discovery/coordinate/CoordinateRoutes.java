@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -47,28 +47,28 @@ public final class CoordinateRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/coordinate/datacenters")
-        .on("GET", Guard.NONE, this::datacenters)
+        .on("GET", RouteGuard.NONE, this::datacenters)
         .describe(
             "listServerCoordinates",
             "List the WAN coordinates of all servers",
             ApiType.DATACENTER_COORDINATES.list());
     routes
         .at("/v1/coordinate/nodes")
-        .onBlockingGet(Guard.FILTERED, this::nodes)
+        .onBlockingGet(RouteGuard.FILTERED, this::nodes)
         .describe(
             "listCoordinates", "List the coordinates of the nodes", ApiType.NODE_COORDINATE.list())
         .takes(Parameter.SEGMENT)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/coordinate/node/{node}")
-        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::node)
+        .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::node)
         .describe("readCoordinate", "Read the coordinate of a node", ApiType.NODE_COORDINATE.list())
         .takes(Parameter.SEGMENT)
         .documentsPermission("node:read")
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/coordinate/update")
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::update)
         .describe("updateCoordinate", "Write the coordinate of a node")
         .documentsBody(ApiType.NODE_COORDINATE);
   }

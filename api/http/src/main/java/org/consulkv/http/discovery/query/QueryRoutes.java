@@ -17,9 +17,9 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -91,27 +91,27 @@ public record QueryRoutes(ReadHandler reading) {
     Route.Trait[] traits = {Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY};
     routes
         .at("/v1/query")
-        .onBlockingGet(Guard.FILTERED, this::list)
+        .onBlockingGet(RouteGuard.FILTERED, this::list)
         .describe("listQueries", "List the prepared queries", ApiType.PREPARED_QUERY.list())
-        .on("POST", Guard.DECIDED_BY_ENDPOINT, this::create)
+        .on("POST", RouteGuard.DECIDED_BY_ENDPOINT, this::create)
         .describe("createQuery", "Create a prepared query", ApiType.CREATED)
         .documentsBody(ApiType.PREPARED_QUERY)
         .with(traits);
     routes
         .at("/v1/query/{id}")
-        .onBlockingGet(Guard.FILTERED, this::get)
+        .onBlockingGet(RouteGuard.FILTERED, this::get)
         .describe("readQuery", "Read a prepared query", ApiType.PREPARED_QUERY.list())
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::update)
         .describe("updateQuery", "Replace a prepared query")
         .documentsBody(ApiType.PREPARED_QUERY)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, this::delete)
+        .on("DELETE", RouteGuard.DECIDED_BY_ENDPOINT, this::delete)
         .describe("deleteQuery", "Delete a prepared query")
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
     routes
         .between("/v1/query/{id}", EXECUTE)
         .timedAs(SampleMetric.PREPARED_QUERY_EXECUTE)
-        .on("GET", Guard.FILTERED, this::execute)
+        .on("GET", RouteGuard.FILTERED, this::execute)
         .describe("executeQuery", "Run a query, by id or name", ApiType.QUERY_RESULT)
         .takes(
             Parameter.NEAR,
@@ -124,7 +124,7 @@ public record QueryRoutes(ReadHandler reading) {
     routes
         .between("/v1/query/{id}", EXPLAIN)
         .timedAs(SampleMetric.PREPARED_QUERY_EXPLAIN)
-        .on("GET", Guard.FILTERED, this::explain)
+        .on("GET", RouteGuard.FILTERED, this::explain)
         .describe(
             "explainQuery", "Show the query that a name resolves to", ApiType.QUERY_EXPLANATION)
         .takes(Parameter.STALE, Parameter.CONSISTENT)

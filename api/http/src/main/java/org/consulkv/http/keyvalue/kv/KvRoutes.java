@@ -10,10 +10,10 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.route.WriteSubjects;
@@ -50,25 +50,25 @@ import org.consulkv.state.kv.KvOutcome;
 /// `/v1/kv-purge`.
 public final class KvRoutes {
   /// Denies a request before its required parameter is checked.
-  private static final Guard ROLLBACK =
-      Guard.of(
+  private static final RouteGuard ROLLBACK =
+      RouteGuard.of(
           "key:write",
           request ->
               KvPermissions.write(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
 
-  private static final Guard PREVIEW =
-      Guard.of(
+  private static final RouteGuard PREVIEW =
+      RouteGuard.of(
           "key:read",
           request ->
               KvPermissions.read(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
 
   /// Denies a request before its body is parsed. The operation authorizes the checks.
-  private static final Guard BIND =
-      Guard.of("key:write", request -> KvPermissions.write(new Key(request.rest()), false));
+  private static final RouteGuard BIND =
+      RouteGuard.of("key:write", request -> KvPermissions.write(new Key(request.rest()), false));
 
   /// A presence request must not wait for its turn, or stay open, without the permission.
-  private static final Guard HEARTBEAT =
-      Guard.of(
+  private static final RouteGuard HEARTBEAT =
+      RouteGuard.of(
           "key:write",
           request ->
               request.query().has(Parameter.PRESENCE)
@@ -97,7 +97,7 @@ public final class KvRoutes {
                 .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED, Route.Trait.RETRYABLE)
                 .mayHavePriority(KvRoutes::mayConcernLock)
                 .orderedBy(WriteSubjects.ofTarget(KvRoutes::mayConcernLock, KvParameters::subjects))
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",
                     "Read a key, or the keys below a prefix",
@@ -119,7 +119,7 @@ public final class KvRoutes {
                     Parameter.PASSING_KEY)
                 .documentsHeader("X-Consul-Next-Cursor")
                 .documentsPermission("key:read")
-                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::put, maxValueBytes)
+                .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::put, maxValueBytes)
                 .describe("writeKey", "Write a key", ApiType.BOOL)
                 .takes(
                     Parameter.FLAGS,
@@ -133,14 +133,14 @@ public final class KvRoutes {
                 .documentsBody(ApiType.BYTES)
                 .documentsHeader("X-Consul-Fence")
                 .documentsPermission("key:write")
-                .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::delete)
+                .on("DELETE", RouteGuard.LEFT_TO_OPERATION, KvRoutes::delete)
                 .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
                 .takes(Parameter.RECURSE, Parameter.CAS, Parameter.MESSAGE)
                 .documentsHeader(SafetySnapshotHeader.NAME)
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-health/{key}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::health)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::health)
                 .describe(
                     "readKeyHealth",
                     "Read the health of a key, or of the keys below a prefix",
@@ -164,7 +164,7 @@ public final class KvRoutes {
                     ApiType.BOOL)
                 .takes(KvParameters.BINDING)
                 .documentsBody(ApiType.KV_BINDING)
-                .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::unbind)
+                .on("DELETE", RouteGuard.LEFT_TO_OPERATION, KvRoutes::unbind)
                 .describe("unbindKey", "Remove the checks of a key", ApiType.BOOL)
                 .documentsPermission("key:write"),
             routes
@@ -180,13 +180,13 @@ public final class KvRoutes {
             routes
                 .at("/v1/kv-renew/{key}")
                 .with(Route.Trait.HEARTBEAT, Route.Trait.RETRYABLE)
-                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::renew)
+                .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::renew)
                 .describe("renewKey", "Renew a key's TTL", ApiType.BOOL)
                 .takes(Parameter.TTL)
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-history/{key}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::history)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::history)
                 .describe(
                     "listKeyVersions",
                     "List the versions of a key, or the changes below a prefix",
@@ -216,7 +216,7 @@ public final class KvRoutes {
                     Parameter.MESSAGE),
             routes
                 .at("/v1/kv-purge/{key}")
-                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::purge)
+                .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::purge)
                 .describe(
                     "purgeKey",
                     "Erase the previous values of a key from the history and from streams",

@@ -3,8 +3,8 @@ package org.consulkv.http.keyvalue.kv;
 import java.util.OptionalLong;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -23,7 +23,7 @@ record KvSyncRoutes(long maxValueBytes) {
   void addTo(Routes routes) {
     routes
         .at("/v1/kv-sync/{key}")
-        .on("PUT", Guard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
+        .on("PUT", RouteGuard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
         .describe("syncKeys", "Write and delete keys below a prefix atomically", ApiType.KV_SYNCED)
         .takes(Parameter.CAS_SYNC, Parameter.MESSAGE, Parameter.BREAK_LOCKS)
         .documentsBody(ApiType.KV_SYNC)

@@ -4,9 +4,9 @@ import java.util.List;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
@@ -27,7 +27,7 @@ public record SessionRoutes(ReadHandler reading) {
             routes
                 .at("/v1/session/create")
                 .with(Route.Trait.RETRYABLE)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::create)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::create)
                 .describe("createSession", "Create a session", ApiType.CREATED)
                 .documentsBody(ApiType.SESSION),
             routes
@@ -37,26 +37,26 @@ public record SessionRoutes(ReadHandler reading) {
                     WriteSubjects.ofTarget(
                         _ -> true, it -> new SessionOperations.Destroy(it.restText()).subjects()))
                 .with(Route.Trait.RETRYABLE)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::destroy)
                 .describe("destroySession", "End a session", ApiType.BOOL),
             routes
                 .at("/v1/session/renew/{id}")
                 .with(Route.Trait.HEARTBEAT, Route.Trait.REPEATABLE)
                 .timedAs(SampleMetric.SESSION_RENEW)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew)
+                .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::renew)
                 .describe("renewSession", "Renew a session", ApiType.SESSION.list()),
             routes
                 .at("/v1/session/info/{id}")
-                .onBlockingGet(Guard.FILTERED, this::info)
+                .onBlockingGet(RouteGuard.FILTERED, this::info)
                 .describe("readSession", "Read a session", ApiType.SESSION.list()),
             routes
                 .at("/v1/session/node/{node}")
-                .onBlockingGet(Guard.FILTERED, this::node)
+                .onBlockingGet(RouteGuard.FILTERED, this::node)
                 .describe(
                     "listNodeSessions", "List the sessions of a node", ApiType.SESSION.list()),
             routes
                 .at("/v1/session/list")
-                .onBlockingGet(Guard.FILTERED, this::list)
+                .onBlockingGet(RouteGuard.FILTERED, this::list)
                 .describe("listSessions", "List all sessions", ApiType.SESSION.list()))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REFUSES_NAMESPACES));

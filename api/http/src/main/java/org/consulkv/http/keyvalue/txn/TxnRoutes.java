@@ -12,9 +12,9 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.route.WriteSubjects;
@@ -83,7 +83,7 @@ public final class TxnRoutes {
                     RequestBudget.mentions(
                         request, WriteSubjects.MAX_EXAMINED_BYTES, RELEASE_WORDS),
                 this::subjects))
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
+        .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
         .takes(Parameter.DETAILS, Parameter.MESSAGE, Parameter.STALE, Parameter.CONSISTENT)
         .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))

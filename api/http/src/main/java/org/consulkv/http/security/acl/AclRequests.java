@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.ErrorHeaders;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -25,7 +25,7 @@ import org.consulkv.state.acl.AclId;
 /// The parsing and formatting that the endpoints of access control share.
 public final class AclRequests {
   /// For routes that parse an id or forward the request before the operation, or that run none.
-  public static final Guard ACL_READ = Guard.on(Resource.ACL, Access.READ);
+  public static final RouteGuard ACL_READ = RouteGuard.on(Resource.ACL, Access.READ);
 
   public static final String MALFORMED_BODY = "Failed to decode request body";
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestBudget;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.engine.error.ApiException;
@@ -53,19 +53,19 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
     TemplatedPolicyRoutes.addTo(routes);
     routes
         .at("/v1/acl/bootstrap")
-        .on("PUT", Guard.NONE, this::bootstrap)
+        .on("PUT", RouteGuard.NONE, this::bootstrap)
         .describe("bootstrapAcl", "Create the first management token", ApiType.TOKEN)
         .documentsBody(ApiType.BOOTSTRAP);
     routes
         .at("/v1/acl/replication")
         .on(
             "GET",
-            Guard.NONE,
+            RouteGuard.NONE,
             request -> request.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
         .describe("readAclReplication", "Read the ACL replication status", ApiType.REPLICATION);
     routes
         .at("/v1/internal/acl/authorize")
-        .on("POST", Guard.FILTERED, AclRoutes::authorize)
+        .on("POST", RouteGuard.FILTERED, AclRoutes::authorize)
         .describe(
             "checkPermissions", "Check permissions of the token", ApiType.PERMISSION_CHECK.list())
         .documentsBody(ApiType.PERMISSION_CHECK.list())
@@ -85,7 +85,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
           removed[0] + " was removed in Consul 1.11: use /v1/acl/token and /v1/acl/policy";
       routes
           .at(removed[0])
-          .on(removed[1], Guard.NONE, request -> text(request, 410, message))
+          .on(removed[1], RouteGuard.NONE, request -> text(request, 410, message))
           .answeredBy(Placement.AGENT);
     }
   }

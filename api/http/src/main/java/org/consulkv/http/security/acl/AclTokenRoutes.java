@@ -12,8 +12,8 @@ import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -53,7 +53,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
                 request, new TokenReads.Own(request.effectiveToken()), OWN_TOKEN);
     routes
         .at("/v1/acl/token")
-        .on("PUT", Guard.ACL_WRITE, create)
+        .on("PUT", RouteGuard.ACL_WRITE, create)
         .describe("createToken", "Create a token", ApiType.TOKEN)
         .documentsBody(ApiType.TOKEN);
     routes
@@ -64,19 +64,19 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .takes(Parameter.EXPANDED)
         .on(
             "PUT",
-            Guard.ACL_WRITE,
+            RouteGuard.ACL_WRITE,
             request -> (AclRequests.creates(request) ? create : update).answer(request))
         .describe("updateToken", "Replace a token", ApiType.TOKEN)
         .documentsBody(ApiType.TOKEN)
         .describeBelow(
             "/clone", "cloneToken", "Create a token with the same permissions", ApiType.TOKEN)
         .documentsBody(ApiType.TOKEN)
-        .on("DELETE", Guard.ACL_WRITE, delete)
+        .on("DELETE", RouteGuard.ACL_WRITE, delete)
         .describe("deleteToken", "Delete a token", ApiType.BOOL)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/token/self")
-        .onBlockingGet(Guard.NONE, readOwn)
+        .onBlockingGet(RouteGuard.NONE, readOwn)
         .describe("readOwnToken", "Read the caller's own token", ApiType.TOKEN)
         .with(ERRORS_CARRY_META);
     routes

@@ -2,8 +2,8 @@ package org.consulkv.http.security.acl;
 
 import java.util.List;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Placement;
@@ -25,13 +25,13 @@ public final class DisabledAclRoutes {
     if (!debug) {
       routes
           .at("/debug/pprof/")
-          .on("GET", Guard.NONE, DisabledAclRoutes::refuse)
+          .on("GET", RouteGuard.NONE, DisabledAclRoutes::refuse)
           .answeredBy(Placement.AGENT);
     }
     for (Route original : routes.removeBelow(PREFIXES)) {
       Route route = routes.at(original.path()).describeLike(original);
       for (Route.Method method : original.methods()) {
-        route.on(method.name(), Guard.NONE, DisabledAclRoutes::refuse);
+        route.on(method.name(), RouteGuard.NONE, DisabledAclRoutes::refuse);
       }
       route.answeredBy(Placement.AGENT);
     }

@@ -15,9 +15,9 @@ import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -54,13 +54,13 @@ record PolicyRoutes(ReadHandler reading) {
         request -> delete(request, new RoleOperations.Delete(pathId(request, "role")));
     routes
         .at("/v1/acl/policy")
-        .on("PUT", Guard.ACL_WRITE, writePolicy)
+        .on("PUT", RouteGuard.ACL_WRITE, writePolicy)
         .describe("createPolicy", "Create a policy", ApiType.POLICY)
         .documentsBody(ApiType.POLICY)
         .documentsHeader("X-Consul-Warning");
     routes
         .at("/v1/acl/role")
-        .on("PUT", Guard.ACL_WRITE, writeRole)
+        .on("PUT", RouteGuard.ACL_WRITE, writeRole)
         .describe("createRole", "Create a role", ApiType.ROLE)
         .documentsBody(ApiType.ROLE);
     List.of(
@@ -69,20 +69,20 @@ record PolicyRoutes(ReadHandler reading) {
                 .withPriorityForWrites()
                 .onBlockingGet(ACL_READ, this::policy)
                 .describe("readPolicy", "Read a policy", ApiType.POLICY)
-                .on("PUT", Guard.ACL_WRITE, writePolicy)
+                .on("PUT", RouteGuard.ACL_WRITE, writePolicy)
                 .describe("updatePolicy", "Replace a policy", ApiType.POLICY)
                 .documentsBody(ApiType.POLICY)
                 .documentsHeader("X-Consul-Warning")
-                .on("DELETE", Guard.ACL_WRITE, deletePolicy)
+                .on("DELETE", RouteGuard.ACL_WRITE, deletePolicy)
                 .describe("deletePolicy", "Delete a policy", ApiType.BOOL),
             routes
                 .at("/v1/acl/policy/name/{name}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::policyByName)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::policyByName)
                 .describe("readPolicyByName", "Read a policy by its name", ApiType.POLICY)
                 .documentsPermission("acl:read"),
             routes
                 .at("/v1/acl/policies")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::policies)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::policies)
                 .describe(
                     "listPolicies", "List the policies without their rules", ApiType.POLICY.list())
                 .documentsPermission("acl:read"),
@@ -90,14 +90,14 @@ record PolicyRoutes(ReadHandler reading) {
                 .at("/v1/acl/role/{id}")
                 .onBlockingGet(ACL_READ, this::role)
                 .describe("readRole", "Read a role", ApiType.ROLE)
-                .on("PUT", Guard.ACL_WRITE, writeRole)
+                .on("PUT", RouteGuard.ACL_WRITE, writeRole)
                 .describe("updateRole", "Replace a role", ApiType.ROLE)
                 .documentsBody(ApiType.ROLE)
-                .on("DELETE", Guard.ACL_WRITE, deleteRole)
+                .on("DELETE", RouteGuard.ACL_WRITE, deleteRole)
                 .describe("deleteRole", "Delete a role", ApiType.BOOL),
             routes
                 .at("/v1/acl/role/name/{name}")
-                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::roleByName)
+                .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::roleByName)
                 .describe("readRoleByName", "Read a role by its name", ApiType.ROLE)
                 .documentsPermission("acl:read"),
             routes

@@ -3,8 +3,8 @@ package org.consulkv.http.security.keyring;
 import java.util.List;
 import java.util.function.Consumer;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -20,8 +20,10 @@ import org.consulkv.server.format.text.GoNumberParser;
 /// The gossip encryption keys: `/v1/operator/keyring`.
 public record KeyringRoutes(KeyringOperations keyrings) {
 
-  private static final Guard READ = Guard.of("keyring:read", _ -> KeyringAction.LIST.permission());
-  private static final Guard WRITE = Guard.of("keyring:write", _ -> KeyringAction.USE.permission());
+  private static final RouteGuard READ =
+      RouteGuard.of("keyring:read", _ -> KeyringAction.LIST.permission());
+  private static final RouteGuard WRITE =
+      RouteGuard.of("keyring:write", _ -> KeyringAction.USE.permission());
 
   /// The body of a change.
   public record GossipKey(String key) {}

@@ -14,7 +14,7 @@ import org.consulkv.server.engine.permission.Resource;
 /// @param needs `permission` in the words of rules (`operator:read`), for the OpenAPI document;
 ///   empty if the guard checks nothing
 /// @param permission is required before the endpoint is called
-public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> permission) {
+public record RouteGuard(Kind kind, String needs, Function<ApiRequest, Permission> permission) {
   /// The treatment of callers without permissions.
   public enum Kind {
     /// They are served, whatever token they send.
@@ -27,33 +27,34 @@ public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> pe
     ENDPOINT
   }
 
-  public static final Guard NONE = new Guard(Kind.OPEN, "", _ -> Permission.NONE);
-  public static final Guard FILTERED = new Guard(Kind.FILTERED, "", _ -> Permission.NONE);
-  public static final Guard DECIDED_BY_ENDPOINT =
-      new Guard(Kind.ENDPOINT, "", _ -> Permission.NONE);
+  public static final RouteGuard NONE = new RouteGuard(Kind.OPEN, "", _ -> Permission.NONE);
+  public static final RouteGuard FILTERED = new RouteGuard(Kind.FILTERED, "", _ -> Permission.NONE);
+  public static final RouteGuard DECIDED_BY_ENDPOINT =
+      new RouteGuard(Kind.ENDPOINT, "", _ -> Permission.NONE);
 
   /// Checks nothing, because the operation denies every caller without its permission.
-  public static final Guard LEFT_TO_OPERATION = new Guard(Kind.REQUIRED, "", _ -> Permission.NONE);
+  public static final RouteGuard LEFT_TO_OPERATION =
+      new RouteGuard(Kind.REQUIRED, "", _ -> Permission.NONE);
 
-  public static final Guard OPERATOR_READ = on(Resource.OPERATOR, Access.READ);
-  public static final Guard OPERATOR_WRITE = on(Resource.OPERATOR, Access.WRITE);
-  public static final Guard ACL_WRITE = on(Resource.ACL, Access.WRITE);
-  public static final Guard AGENT_READ = ofOwnNode(Resource.AGENT, Access.READ);
-  public static final Guard AGENT_WRITE = ofOwnNode(Resource.AGENT, Access.WRITE);
-  public static final Guard NODE_WRITE = ofOwnNode(Resource.NODE, Access.WRITE);
+  public static final RouteGuard OPERATOR_READ = on(Resource.OPERATOR, Access.READ);
+  public static final RouteGuard OPERATOR_WRITE = on(Resource.OPERATOR, Access.WRITE);
+  public static final RouteGuard ACL_WRITE = on(Resource.ACL, Access.WRITE);
+  public static final RouteGuard AGENT_READ = ofOwnNode(Resource.AGENT, Access.READ);
+  public static final RouteGuard AGENT_WRITE = ofOwnNode(Resource.AGENT, Access.WRITE);
+  public static final RouteGuard NODE_WRITE = ofOwnNode(Resource.NODE, Access.WRITE);
 
   /// Requires a permission that follows from the path and the parameters.
-  public static Guard of(String needs, Function<ApiRequest, Permission> permission) {
-    return new Guard(Kind.REQUIRED, needs, permission);
+  public static RouteGuard of(String needs, Function<ApiRequest, Permission> permission) {
+    return new RouteGuard(Kind.REQUIRED, needs, permission);
   }
 
   /// Requires access to the resource that is named by the rest of the path, if it has names.
-  public static Guard on(Resource resource, Access access) {
+  public static RouteGuard on(Resource resource, Access access) {
     return on(resource, access, ApiRequest::restText);
   }
 
   /// Requires access to the resource with a name from the request.
-  public static Guard on(Resource resource, Access access, Function<ApiRequest, String> name) {
+  public static RouteGuard on(Resource resource, Access access, Function<ApiRequest, String> name) {
     return of(
         resource.word() + ":" + access.word(),
         request -> Permission.of(resource, access, name.apply(request)));
@@ -65,7 +66,7 @@ public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> pe
     caller.require(permission.apply(request));
   }
 
-  private static Guard ofOwnNode(Resource resource, Access access) {
+  private static RouteGuard ofOwnNode(Resource resource, Access access) {
     return on(resource, access, request -> request.api().config().nodeName());
   }
 }
