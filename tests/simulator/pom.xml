@@ -43,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-cli</artifactId>
+      <artifactId>consul-kv-watch</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.consulkv.alert.AlertWatch;
+import org.consulkv.alert.RunningAlert;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.Pipes;
 import org.consulkv.base.file.TemporaryFile;
@@ -67,7 +68,7 @@ final class AgentWatches implements AutoCloseable {
 
   /// Each list is replaced as a whole, because metrics and `consul doctor` read it without the
   /// lock.
-  private volatile List<RunningSharedWatch> sharedWatches = List.of();
+  private volatile List<ConfiguredAlert> sharedWatches = List.of();
 
   /// The activity watches that are not shared, or could not be started.
   private volatile List<WatchProbe.Watch> otherWatches = List.of();
@@ -82,12 +83,12 @@ final class AgentWatches implements AutoCloseable {
 
   private List<WatchProbe.Watch> describe() {
     List<WatchProbe.Watch> all = new ArrayList<>();
-    for (RunningSharedWatch watch : sharedWatches) {
-      AlertWatch.Status status = watch.status();
+    for (ConfiguredAlert watch : sharedWatches) {
+      AlertWatch.Status status = watch.alert.status();
       var delivery =
           new AlertDelivery(
               status.sender(),
-              status.lag(watch.now()).toMillis(),
+              status.lag(agent.clock().now()).toMillis(),
               status.lastError(),
               status.errorTime(),
               status.isFailing());
@@ -99,11 +100,11 @@ final class AgentWatches implements AutoCloseable {
   }
 
   private void measure(Metrics.GaugeValues gauges) {
-    for (RunningSharedWatch watch : sharedWatches) {
-      AlertWatch.Status status = watch.status();
+    for (ConfiguredAlert watch : sharedWatches) {
+      AlertWatch.Status status = watch.alert.status();
       String name = watch.config.sharing().name();
       gauges.add(GaugeMetric.WATCH_SENDER, status.isSender() ? 1 : 0, name);
-      gauges.add(GaugeMetric.WATCH_LAG, (double) status.lag(watch.now()).toSeconds(), name);
+      gauges.add(GaugeMetric.WATCH_LAG, (double) status.lag(agent.clock().now()).toSeconds(), name);
       gauges.add(
           GaugeMetric.WATCH_FAILING,
           status.isFailing() ? 1 : 0,
@@ -179,12 +180,12 @@ final class AgentWatches implements AutoCloseable {
       List<WatchConfig> watches,
       Map<WatchConfig, String> tokens,
       Function<WatchConfig, Client> clients) {
-    List<RunningSharedWatch> next = new ArrayList<>();
-    for (RunningSharedWatch former : sharedWatches) {
+    List<ConfiguredAlert> next = new ArrayList<>();
+    for (ConfiguredAlert former : sharedWatches) {
       if (former.token.equals(tokens.get(former.config))) {
         next.add(former);
       } else {
-        former.close();
+        former.alert.close();
       }
     }
     for (WatchConfig watch : watches) {
@@ -196,22 +197,71 @@ final class AgentWatches implements AutoCloseable {
     sharedWatches = List.copyOf(next);
   }
 
-  private Optional<RunningSharedWatch> startShared(WatchConfig watch, String token, Client client) {
+  private Optional<ConfiguredAlert> startShared(WatchConfig watch, String token, Client client) {
     try {
-      var started =
-          new RunningSharedWatch(
-              agent,
-              watch,
-              token,
-              client,
-              ActivityWatcher.query(spec(watch)),
-              errors -> handler(watch, errors::accept));
-      started.start();
+      var started = new ConfiguredAlert(watch, token, client);
+      LOG.atInfo().addKeyValue("name", watch.sharing().name()).log("shared watch started");
+      started.alert.start();
       return Optional.of(started);
     } catch (ClientError e) {
       logInvalidHandler(e);
       return Optional.empty();
     }
+  }
+
+  private final class ConfiguredAlert implements RunningAlert.Agent {
+    final WatchConfig config;
+    final String token;
+    final RunningAlert alert;
+
+    /// @throws ClientError if a URL is malformed
+    ConfiguredAlert(WatchConfig config, String token, Client client) {
+      this.config = config;
+      this.token = token;
+      String name = config.sharing().name();
+      String url = config.sharing().heartbeatUrl();
+      boolean verifies = !(config.handler() instanceof Handler.Http http && http.tlsSkipVerify());
+      var settings =
+          new AlertWatch.Settings(
+              name,
+              agent.config().node().name(),
+              ActivityWatcher.query(spec(config)),
+              config.sharing().heartbeatInterval());
+      var receiver =
+          new RunningAlert.Receiver(
+              errors -> handler(config, errors),
+              isForChat(config),
+              url.isEmpty() ? null : Client.requestsTo(url, "POST", verifies));
+      Optional<Path> marker =
+          agent
+              .config()
+              .process()
+              .dataDir()
+              .map(it -> it.resolve("watches").resolve(name + "." + config.datacenter()));
+      alert = new RunningAlert(settings, client, receiver, marker, this);
+    }
+
+    @Override
+    public boolean readsNothing() {
+      return agent.watchProbe().readsNothing(config, token).join();
+    }
+
+    @Override
+    public void warn(String message, String error) {
+      LOG.atWarn()
+          .addKeyValue("name", config.sharing().name())
+          .addKeyValue("error", error)
+          .log(message);
+    }
+
+    @Override
+    public void error(String message, RuntimeException cause) {
+      LOG.error(message, cause);
+    }
+  }
+
+  private static boolean isForChat(WatchConfig watch) {
+    return watch.handler() instanceof Handler.Http http && http.forChat();
   }
 
   /// Continues each watch whose selection has not changed, so that a reload neither loses nor
@@ -242,11 +292,7 @@ final class AgentWatches implements AutoCloseable {
   private void keep(WatchConfig watch, Client client, @Nullable ActivityWatch former) {
     ActivityWatcher.Ends ends;
     try {
-      ends =
-          new ActivityWatcher.Ends(
-              client,
-              handler(watch),
-              watch.handler() instanceof Handler.Http http && http.forChat());
+      ends = new ActivityWatcher.Ends(client, handler(watch), isForChat(watch));
     } catch (ClientError e) {
       logInvalidHandler(e);
       if (former != null) {
@@ -408,7 +454,7 @@ final class AgentWatches implements AutoCloseable {
     activityWatches.forEach(it -> it.thread.interrupt());
     activityWatches.clear();
     otherWatches = List.of();
-    sharedWatches.forEach(RunningSharedWatch::close);
+    sharedWatches.forEach(it -> it.alert.close());
     sharedWatches = List.of();
   }
 

@@ -1,17 +1,19 @@
 package org.consulkv.alert;
 
-import static org.consulkv.alert.AgentApi.parameters;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.watch.ActivityPage;
 import org.consulkv.watch.ActivityQuery;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// skipped. The ID of a notice of evicted rows is derived from the position. Notices have negative
 /// IDs.
 ///
-/// Threading: [#run] starts three loops: rounds, renewals and the [LeaderMonitor]. The volatile
+/// Threading: there are three [#loops]: rounds, renewals and the [LeaderMonitor]. The volatile
 /// fields are shared, and all others are confined to the rounds.
 public final class AlertWatch {
   /// Chats refuse long messages, and a refused page would block all later ones.
@@ -47,6 +49,7 @@ public final class AlertWatch {
   /// For the same reason, no caller's long key or reason is sent whole.
   private static final int MAX_FIELD_CHARS = 1024;
 
+  private static final String LOG = "/v1/activity";
   private static final int MAX_FAILURES = 3;
   private static final Duration RENEWAL = WatchKeys.LOCK_TTL.dividedBy(4);
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -63,7 +66,8 @@ public final class AlertWatch {
   private static final Duration IDLE_WRITES = Duration.ofSeconds(10);
 
   private final Settings settings;
-  private final AgentApi api;
+  private final Transport transport;
+  private final ClientClock clock;
   private final WatchKeys keys;
   private final Host host;
   private final String holder;
@@ -98,15 +102,6 @@ public final class AlertWatch {
 
   /// The surroundings of a watch: an agent, or the simulator.
   public interface Host {
-    long nanos();
-
-    Instant now();
-
-    void sleep(Duration time) throws InterruptedException;
-
-    /// Runs a loop in a thread that is interrupted when the watch stops.
-    void spawn(Loop loop);
-
     /// Passes rows to the receiver, and returns when that has accepted them. Two threads may call
     /// it.
     ///
@@ -152,30 +147,30 @@ public final class AlertWatch {
     }
   }
 
-  public AlertWatch(Settings settings, AgentApi api, Host host) {
+  public AlertWatch(Settings settings, Transport transport, Host host) {
     this.settings = settings;
-    this.api = api;
+    this.transport = transport;
+    clock = transport.clock();
     this.host = host;
-    keys = new WatchKeys(api, settings.name());
-    holder = settings.node() + " " + Notices.micros(host.now());
-    yieldsUntilNanos = host.nanos();
-    heartbeatNanos = host.nanos();
+    keys = new WatchKeys(transport, settings.name());
+    holder = settings.node() + " " + Notices.micros(clock.now());
+    yieldsUntilNanos = clock.nanos();
+    heartbeatNanos = clock.nanos();
   }
 
   public Status status() {
     return status;
   }
 
-  /// Starts the loops, and returns.
-  public void run() {
-    host.spawn(this::runRounds);
-    host.spawn(this::renewLock);
-    host.spawn(new LeaderMonitor(api, settings.node(), host)::run);
+  /// Each needs a thread. The first runs the rounds, and releases the lock when it is interrupted.
+  public List<Loop> loops() {
+    return List.of(
+        this::runRounds, this::renewLock, new LeaderMonitor(transport, settings.node(), host)::run);
   }
 
   private void renewLock() throws InterruptedException {
     while (true) {
-      host.sleep(RENEWAL);
+      clock.pause(RENEWAL);
       try {
         if (lockIndex != 0) {
           keys.renewLock();
@@ -188,7 +183,7 @@ public final class AlertWatch {
 
   private void runRounds() throws InterruptedException {
     try {
-      while (true) {
+      while (!Thread.interrupted()) {
         try {
           round();
           failures = 0;
@@ -200,6 +195,7 @@ public final class AlertWatch {
           failed(e);
         }
       }
+      throw new InterruptedException();
     } finally {
       resign();
     }
@@ -214,14 +210,14 @@ public final class AlertWatch {
     }
     Status old = status;
     String time =
-        old.isFailing() && old.lastError().equals(text) ? old.errorTime() : host.now().toString();
+        old.isFailing() && old.lastError().equals(text) ? old.errorTime() : clock.now().toString();
     status = new Status(old.sender(), old.isSender(), old.oldestRow(), text, time, true);
     if (++failures >= MAX_FAILURES && lockIndex != 0) {
       resign();
-      yieldsUntilNanos = host.nanos() + YIELD.toNanos();
+      yieldsUntilNanos = clock.nanos() + YIELD.toNanos();
       failures = 0;
     }
-    host.sleep(Collections.max(List.of(RETRY, error.retryAfter())));
+    clock.pause(Collections.max(List.of(RETRY, error.retryAfter())));
   }
 
   /// Stores what was delivered, and releases the lock.
@@ -248,7 +244,7 @@ public final class AlertWatch {
     if (position != null) {
       host.markPositionSeen();
     }
-    if (content.holder().equals(holder) && host.nanos() - yieldsUntilNanos >= 0) {
+    if (content.holder().equals(holder) && clock.nanos() - yieldsUntilNanos >= 0) {
       lockIndex = content.lockIndex();
       send(content);
       return;
@@ -266,10 +262,10 @@ public final class AlertWatch {
       }
       show(content, position, waiting);
       var _ = keys.await(content.index(), STANDBY_WAIT);
-    } else if (host.nanos() - yieldsUntilNanos >= 0) {
+    } else if (clock.nanos() - yieldsUntilNanos >= 0) {
       keys.tryLock(holder);
     } else {
-      host.sleep(RETRY);
+      clock.pause(RETRY);
     }
   }
 
@@ -315,7 +311,7 @@ public final class AlertWatch {
     // The receiver may have refused the last list for its size.
     int limit = position.isFailing() ? 1 : ROWS_PER_CALL;
     ActivityPage page = page(position.after(), limit, hasNotice ? "" : logIndex);
-    boolean isHeartbeatDue = host.nanos() - heartbeatNanos >= 0;
+    boolean isHeartbeatDue = clock.nanos() - heartbeatNanos >= 0;
     if ((page.next() != position.after() || isHeartbeatDue) && host.readsNothing()) {
       throw new ClientError("the token of the watch may not read what it should report");
     }
@@ -326,12 +322,12 @@ public final class AlertWatch {
     }
     reached = position.delivered(page.next(), page.hasGap(), content.test());
     logIndex = page.hasMore() ? "" : page.index();
-    if (!rows.isEmpty() || host.nanos() - storedNanos > IDLE_WRITES.toNanos()) {
+    if (!rows.isEmpty() || clock.nanos() - storedNanos > IDLE_WRITES.toNanos()) {
       store();
     }
     show(content, reached, List.of());
     if (lockIndex != 0 && isHeartbeatDue) {
-      heartbeatNanos = host.nanos() + settings.heartbeatInterval().toNanos();
+      heartbeatNanos = clock.nanos() + settings.heartbeatInterval().toNanos();
       host.heartbeat();
     }
   }
@@ -340,13 +336,14 @@ public final class AlertWatch {
     List<JsonObject> rows = new ArrayList<>();
     AlertProgress.Gap gap = position.gap();
     if (gap != null) {
-      rows.add(Notices.gap(gap.id(), gap.reason(), host.now()));
+      rows.add(Notices.gap(gap.id(), gap.reason(), clock.now()));
     } else if (page.hasGap() && !position.isInGap()) {
-      rows.add(Notices.gap(-1 - position.after(), "the activity log has dropped rows", host.now()));
+      rows.add(
+          Notices.gap(-1 - position.after(), "the activity log has dropped rows", clock.now()));
     }
     page.rows().forEach(row -> rows.add(abbreviated(row)));
     if (test != 0 && test != position.tested()) {
-      rows.add(Notices.test(-test, settings, host.now()));
+      rows.add(Notices.test(-test, settings, clock.now()));
     }
     return rows;
   }
@@ -365,7 +362,7 @@ public final class AlertWatch {
       host.deliver(rows, index);
     } catch (ClientError e) {
       if (!Thread.currentThread().isInterrupted()) {
-        reached = position.failed(settings.node() + ": " + e.text(), host.now());
+        reached = position.failed(settings.node() + ": " + e.text(), clock.now());
         store();
       }
       throw e;
@@ -379,7 +376,7 @@ public final class AlertWatch {
       if (keys.write(position, lockIndex)) {
         stored = position;
         highest = position.after();
-        storedNanos = host.nanos();
+        storedNanos = clock.nanos();
       } else {
         lockIndex = 0;
       }
@@ -393,7 +390,7 @@ public final class AlertWatch {
     long restore = lastRestore(restores);
     long known = highest <= end ? highest : 0;
     long otherwise = known == 0 ? end : known;
-    long id = -Notices.micros(host.now());
+    long id = -Notices.micros(clock.now());
     Function<String, AlertProgress.Gap> notice =
         it -> new AlertProgress.Gap(id, "the position of the watch " + it);
     if (found == null) {
@@ -416,7 +413,11 @@ public final class AlertWatch {
   }
 
   private ActivityPage restores() {
-    return read(parameters("filter", "Kind == restore", "latest", "", "limit", "1"));
+    return ActivityPage.read(
+        WatchKeys.request(transport, "GET", LOG)
+            .param("filter", "Kind == restore")
+            .param("latest", "")
+            .param("limit", "1"));
   }
 
   private static long lastRestore(ActivityPage restores) {
@@ -425,19 +426,12 @@ public final class AlertWatch {
 
   /// @param index of the last response, to wait for new rows; empty not to wait
   private ActivityPage page(long after, int limit, String index) {
-    SortedMap<String, String> parameters = settings.query().parameters(limit);
-    parameters.put("after", Long.toString(after));
-    if (!index.isEmpty()) {
-      parameters.putAll(parameters("index", index, "wait", SENDER_WAIT.toSeconds() + "s"));
-    }
-    return read(parameters);
-  }
-
-  private ActivityPage read(SortedMap<String, String> parameters) {
-    AgentApi.Reply reply = api.send("GET", "/v1/activity", parameters, "");
-    if (reply.status() != 200 || !(reply.json() instanceof JsonObject page)) {
-      throw new ClientError("the servers have no activity log", reply.status());
-    }
-    return ActivityPage.of(page, reply.index());
+    Request request =
+        index.isEmpty()
+            ? WatchKeys.request(transport, "GET", LOG)
+            : WatchKeys.blocking(
+                transport, LOG, BlockingQuery.afterIndex(Response.parseIndex(index), SENDER_WAIT));
+    settings.query().parameters(limit).forEach(request::param);
+    return ActivityPage.read(request.param("after", Long.toString(after)));
   }
 }

@@ -3,7 +3,10 @@ package org.consulkv.alert;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,8 @@ final class LeaderMonitor {
 
   private static final Duration POLL = Duration.ofSeconds(2);
 
-  private final AgentApi api;
+  private final Transport transport;
+  private final ClientClock clock;
   private final String node;
   private final AlertWatch.Host host;
 
@@ -36,23 +40,24 @@ final class LeaderMonitor {
 
   private String lastError = "";
 
-  LeaderMonitor(AgentApi api, String node, AlertWatch.Host host) {
-    this.api = api;
+  LeaderMonitor(Transport transport, String node, AlertWatch.Host host) {
+    this.transport = transport;
+    clock = transport.clock();
     this.node = node;
     this.host = host;
   }
 
   void run() throws InterruptedException {
     while (true) {
-      host.sleep(POLL);
+      clock.pause(POLL);
       poll();
       deliver();
     }
   }
 
   private void poll() {
-    long startNanos = host.nanos();
-    Instant start = host.now();
+    long startNanos = clock.nanos();
+    Instant start = clock.now();
     if (findsLeader()) {
       polls = 0;
       isReported = false;
@@ -70,10 +75,9 @@ final class LeaderMonitor {
 
   /// A refusal for load says nothing about the leader.
   private boolean findsLeader() {
+    Request request = WatchKeys.request(transport, "GET", "/v1/status/leader").param("stale", "");
     try {
-      AgentApi.Reply reply =
-          api.send("GET", "/v1/status/leader", AgentApi.parameters("stale", ""), "");
-      return !JsonObject.textOf(reply.json()).isEmpty();
+      return !JsonObject.textOf(request.sendOk().json()).isEmpty();
     } catch (ClientError e) {
       return e.isRefusal();
     }

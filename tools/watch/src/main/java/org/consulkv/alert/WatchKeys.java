@@ -1,17 +1,17 @@
 package org.consulkv.alert;
 
-import static org.consulkv.alert.AgentApi.parameters;
-
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.function.Function;
+import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of one shared watch, below `_watches/NAME/`:
@@ -24,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// a token that may write these keys can disturb it.
 ///
 /// Threading: thread-safe; methods block, and throw a [ClientError].
-public record WatchKeys(AgentApi api, String name) {
+public record WatchKeys(Transport transport, String name) {
   static final Duration LOCK_TTL = Duration.ofSeconds(10);
+
+  /// For each request of a shared watch, including the wait of a blocking query.
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// The keys at one time.
   ///
@@ -34,7 +37,7 @@ public record WatchKeys(AgentApi api, String name) {
   /// @param position null if the key is missing, or has another value
   /// @param test 0 for none
   public record Content(
-      String index,
+      long index,
       String holder,
       long lockIndex,
       boolean lockExpires,
@@ -50,30 +53,58 @@ public record WatchKeys(AgentApi api, String name) {
     return "_watches/" + name + "/";
   }
 
-  private String path(String endpoint, String key) {
-    return "/v1/" + endpoint + "/" + prefix(name) + key;
+  /// A read from it is never stale, whatever the transport does by default.
+  static Request request(Transport transport, String method, String path) {
+    return transport.withTimeout(TIMEOUT).request(method, path);
+  }
+
+  static Request blocking(Transport transport, String path, BlockingQuery query) {
+    return transport
+        .withTimeout(TIMEOUT.minus(query.longest()))
+        .request("GET", path)
+        .blocking(query);
+  }
+
+  private Request request(String method, String key) {
+    return request(transport, method, "/v1/kv/" + prefix(name) + key);
+  }
+
+  /// Returns false if the key is missing, or a transaction is rolled back.
+  private static boolean send(Request write) {
+    try (Response response = write.send()) {
+      response.expect(200, 404, 409);
+      var _ = response.bytes();
+      return response.status() == 200;
+    }
   }
 
   public Content read() {
-    return read(parameters("recurse", "", "details", ""));
+    return read(request("GET", "").param("details", ""));
   }
 
   /// Returns after a change, or after the wait.
-  public Content await(String index, Duration wait) {
-    return read(parameters("recurse", "", "index", index, "wait", wait.toMillis() + "ms"));
+  public Content await(long index, Duration wait) {
+    return read(
+        blocking(transport, "/v1/kv/" + prefix(name), BlockingQuery.afterIndex(index, wait)));
   }
 
-  private Content read(SortedMap<String, String> parameters) {
-    AgentApi.Reply reply = api.send("GET", path("kv", ""), parameters, "");
+  private Content read(Request request) {
     Map<String, JsonObject> entries = new HashMap<>();
-    if (reply.status() == 200) {
-      JsonObject.objectsOf(reply.json()).forEach(entry -> entries.put(entry.text("Key"), entry));
+    try (Response response = request.param("recurse", "").send()) {
+      response.expect(200, 404);
+      if (response.status() == 200) {
+        response.objects().forEach(entry -> entries.put(entry.text("Key"), entry));
+      }
+      return content(response.index(), entries);
     }
+  }
+
+  private Content content(long index, Map<String, JsonObject> entries) {
     Function<String, JsonObject> entry =
         key -> entries.getOrDefault(prefix(name) + key, new JsonObject());
     String test = value(entry.apply("test"));
     return new Content(
-        reply.index(),
+        index,
         value(entry.apply("lock")),
         entry.apply("lock").number("ModifyIndex"),
         !entry.apply("lock").text("TTL").isEmpty(),
@@ -89,20 +120,17 @@ public record WatchKeys(AgentApi api, String name) {
   ///
   /// @param holder the node's name, a space, and a word that identifies the process
   void tryLock(String holder) {
-    var _ = api.send("PUT", path("kv", "lock"), parameters("cas", "0", "ttl", ttl()), holder);
-  }
-
-  private static String ttl() {
-    return LOCK_TTL.toSeconds() + "s";
+    Request put = request("PUT", "lock").param("cas", "0").param("ttl", LOCK_TTL.toSeconds() + "s");
+    var _ = send(put.body(holder.getBytes(StandardCharsets.UTF_8)));
   }
 
   /// Also has priority under overload.
   void renewLock() {
-    var _ = api.send("PUT", path("kv-renew", "lock"), parameters(), "");
+    var _ = send(request(transport, "PUT", "/v1/kv-renew/" + prefix(name) + "lock"));
   }
 
   void unlock(long lockIndex) {
-    var _ = api.send("DELETE", path("kv", "lock"), parameters("cas", Long.toString(lockIndex)), "");
+    var _ = send(request("DELETE", "lock").param("cas", Long.toString(lockIndex)));
   }
 
   /// Returns false, and writes nothing, if the lock has another index by now.
@@ -113,9 +141,9 @@ public record WatchKeys(AgentApi api, String name) {
         List.of(
             step("check-index", "lock").put("Index", lockIndex),
             step("set", "position").put("Value", value));
-    String body =
-        JsonWriter.compact(steps.stream().map(it -> new JsonObject().put("KV", it)).toList());
-    return api.send("PUT", "/v1/txn", parameters(), body).status() == 200;
+    return send(
+        request(transport, "PUT", "/v1/txn")
+            .jsonBody(steps.stream().map(it -> new JsonObject().put("KV", it)).toList()));
   }
 
   private JsonObject step(String verb, String key) {
@@ -123,6 +151,6 @@ public record WatchKeys(AgentApi api, String name) {
   }
 
   public void requestTest(long id) {
-    var _ = api.send("PUT", path("kv", "test"), parameters(), Long.toString(id));
+    var _ = send(request("PUT", "test").jsonBody(id));
   }
 }

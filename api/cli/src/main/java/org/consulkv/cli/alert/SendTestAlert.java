@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
-import org.consulkv.alert.AgentApi;
 import org.consulkv.alert.AlertProgress;
 import org.consulkv.alert.Notices;
 import org.consulkv.alert.WatchKeys;
@@ -47,7 +46,7 @@ public final class SendTestAlert extends AlertCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    var keys = new WatchKeys(AgentApi.of(client), watchName());
+    var keys = new WatchKeys(client, watchName());
     long startNanos = System.nanoTime();
     Predicate<Duration> hasPassed = time -> System.nanoTime() - startNanos > time.toNanos();
     WatchKeys.Content content = keys.read();

@@ -1,9 +1,6 @@
 package org.consulkv.simulator.workload.watch;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,18 +8,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.consulkv.alert.AgentApi;
 import org.consulkv.alert.AlertWatch;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.simulator.client.SimulatedTransport;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.cluster.SimulatedCluster;
-import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.machine.SimulatedProcess;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.watch.ActivityQuery;
@@ -53,7 +46,7 @@ public final class AlertReceiver {
   public void startWatches() {
     for (Node server : cluster.servers()) {
       Sharer former = sharers.get(server.name());
-      if (former == null || !former.process.isAlive()) {
+      if (!isStopped && (former == null || !former.process.isAlive())) {
         server
             .process()
             .filter(it -> it.http().isPresent())
@@ -65,6 +58,9 @@ public final class AlertReceiver {
   /// Ends the loops of all watches.
   public void stop() {
     isStopped = true;
+    sharers.values().stream()
+        .filter(it -> it.process.isAlive())
+        .forEach(it -> it.threads.forEach(Thread::interrupt));
   }
 
   /// All that was accepted, with repeats.
@@ -99,72 +95,31 @@ public final class AlertReceiver {
         .findFirst();
   }
 
-  private final class Sharer implements AlertWatch.Host, AgentApi {
+  private final class Sharer implements AlertWatch.Host {
     final SimulatedProcess process;
     final AlertWatch watch;
     private final Node node;
-    private final Caller caller;
+    final List<Thread> threads = new ArrayList<>();
 
     Sharer(Node node, SimulatedProcess process) {
       this.node = node;
       this.process = process;
-      caller = new Caller(cluster, process, token);
+      var transport = new SimulatedTransport(new Caller(cluster, process, token), () -> node);
       var failures = new ActivityQuery("", "", null, "", true);
       watch =
           new AlertWatch(
               new AlertWatch.Settings("alerts", node.name(), failures, HEARTBEAT_INTERVAL),
-              this,
+              transport,
               this);
-      watch.run();
+      watch.loops().forEach(loop -> threads.add(process.start(() -> run(loop))));
     }
 
-    @Override
-    public AgentApi.Reply send(
-        String method, String path, SortedMap<String, String> parameters, String body) {
-      if (isStopped) {
-        throw new ClientError("the watch is stopping");
+    private void run(AlertWatch.Loop loop) {
+      try {
+        loop.run();
+      } catch (InterruptedException _) {
+        process.world().trace().add(node.name(), "a loop of the shared watch has ended");
       }
-      String target =
-          parameters.entrySet().stream()
-              .map(it ->
-                  it.getKey() + "=" + URLEncoder.encode(it.getValue(), StandardCharsets.UTF_8))
-              .collect(Collectors.joining("&", path + "?", ""));
-      var reply =
-          caller.send(
-              node, new Request(method, target, new TreeMap<>(), Bytes.utf8(body)), TIMEOUT);
-      if (!List.of(200, 404, 409).contains(reply.status())) {
-        throw new ClientError(reply.toString(), reply.status());
-      }
-      return new AgentApi.Reply(reply.status(), reply.header("X-Consul-Index"), reply.text());
-    }
-
-    @Override
-    public long nanos() {
-      return process.nanos();
-    }
-
-    @Override
-    public Instant now() {
-      return process.now();
-    }
-
-    @Override
-    public void sleep(Duration time) throws InterruptedException {
-      process.sleep(time);
-      if (isStopped) {
-        throw new InterruptedException();
-      }
-    }
-
-    @Override
-    public void spawn(AlertWatch.Loop loop) {
-      process.spawn(() -> {
-        try {
-          loop.run();
-        } catch (InterruptedException _) {
-          process.world().trace().add(node.name(), "a loop of the shared watch has ended");
-        }
-      });
     }
 
     /// The request and its response take time, in which the sender may die.
