@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import org.consulkv.client.Connections.Lane;
 import org.consulkv.client.Connections.Lease;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.RetryBudget;
 
@@ -444,43 +445,39 @@ final class Agents implements AutoCloseable {
   }
 
   /// Sends a blocking query. If its agent fails, the next one answers without waiting.
-  Response await(String target, long index, Duration wait) {
-    return await(target, index, wait, withJitter(wait).plus(timeout), timeout);
+  Response await(String target, BlockingQuery query) {
+    return await(target, query, query.longest().plus(timeout), timeout);
   }
 
   /// @param refusalLimit for how long to wait out refusals
-  Response await(String target, long index, Duration wait, Duration limit, Duration refusalLimit) {
+  Response await(String target, BlockingQuery query, Duration limit, Duration refusalLimit) {
     return call(
         limit,
         refusalLimit,
         attempt ->
             attempt.isFirst()
-                ? awaitAt(
-                    attempt.address(),
-                    target,
-                    Math.max(1, index),
-                    wait,
-                    attempt.shareAfter(withJitter(wait)))
+                ? awaitAt(attempt.address(), target, query, attempt.shareAfter(query.longest()))
                 : sendTo(attempt.address(), "GET", target, NO_BODY, attempt.share()));
   }
 
   /// Reads once in each turn until there is a connection for the blocking query.
-  private Response awaitAt(
-      String address, String target, long index, Duration wait, Duration limit) {
+  private Response awaitAt(String address, String target, BlockingQuery query, Duration limit) {
+    Duration wait = query.maxWait();
     long startNanos = System.nanoTime();
     Agents reader = lane == Lane.VITAL ? this : watching();
     while (true) {
       Duration turn = Collections.min(List.of(Connections.TURN, rest(wait, startNanos)));
       Optional<Lease> held = connections(address).hold(probe(address), turn, true);
       if (held.isPresent()) {
-        Duration left = Collections.max(List.of(rest(wait, startNanos), Duration.ofMillis(1)));
-        String blocking = withQuery(target, "index=" + index + "&wait=" + format(left));
+        String blocking =
+            withQuery(target, String.join("&", query.waiting(rest(wait, startNanos)).parameters()));
         return block(held.get(), address, blocking, limit, startNanos)
             .orElseGet(
                 () -> reader.sendTo(address, "GET", target, NO_BODY, rest(limit, startNanos)));
       }
       Response response = reader.sendTo(address, "GET", target, NO_BODY, rest(limit, startNanos));
-      if (response.index() != index || rest(wait, startNanos).isNegative()) {
+      if (!Long.toUnsignedString(response.index()).equals(query.cursor())
+          || rest(wait, startNanos).isNegative()) {
         return response;
       }
     }
@@ -535,11 +532,6 @@ final class Agents implements AutoCloseable {
 
   private HttpRequest probe(String address) {
     return request(address, PROBE).build();
-  }
-
-  /// The agent adds up to a sixteenth to the wait.
-  private static Duration withJitter(Duration wait) {
-    return wait.plus(wait.dividedBy(16));
   }
 
   /// Uses HTTP/1.1, also with the caller's own client: a request that times out then closes its

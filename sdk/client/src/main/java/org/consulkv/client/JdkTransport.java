@@ -54,8 +54,7 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
     if (query != null) {
       return through.await(
           target,
-          Long.parseUnsignedLong(query.cursor()),
-          query.maxWait(),
+          query,
           query.longest().plus(timeout),
           Objects.requireNonNullElse(request.refusalWait(), timeout));
     }

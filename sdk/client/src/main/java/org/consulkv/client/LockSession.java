@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.protocol.http.BlockingQuery;
 
 /// The session of one acquisition of a lock or a permit. A subclass knows the layout of the keys.
 ///
@@ -121,7 +122,13 @@ abstract class LockSession {
     Duration waitLimit = limit(renewalInterval().multipliedBy(2));
     try {
       Agents.Response response =
-          transport.vital().await(target, index, renewalInterval(), waitLimit, Duration.ZERO);
+          transport
+              .vital()
+              .await(
+                  target,
+                  BlockingQuery.afterIndex(index, renewalInterval()),
+                  waitLimit,
+                  Duration.ZERO);
       return holds(response) ? OptionalLong.of(response.index()) : OptionalLong.empty();
     } catch (ConsulException e) {
       if (!e.isOverload()) {

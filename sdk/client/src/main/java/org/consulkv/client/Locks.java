@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.consulkv.protocol.http.BlockingQuery;
 
 /// Distributed locks, semaphores and leader election. Locks are not reentrant and not fair, and do
 /// not belong to a thread.
@@ -269,7 +270,10 @@ public final class Locks {
       }
       Duration interval = attempt.delayed() ? LOCK_DELAY_POLL : session.renewalInterval();
       try {
-        transport.await(session.target, attempt.index(), shorter(interval, rest)).listBody();
+        transport
+            .await(
+                session.target, BlockingQuery.afterIndex(attempt.index(), shorter(interval, rest)))
+            .listBody();
       } catch (ConsulException e) {
         e.requireTransient(); // the next attempt reports an outage
         transport.pause(shorter(backoff.next(e), Agents.rest(wait, startNanos)));

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the result of a read with blocking queries.
@@ -35,9 +37,6 @@ final class QueryWatch<T> implements Watch {
   /// The return of a leader changes no index, so a blocking query would not notice it.
   private static final Duration STALE_INTERVAL = Duration.ofSeconds(1);
 
-  /// Paces an agent that answers at once without news.
-  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
-
   private final Reads reads;
   private final Agents transport;
   private final String target;
@@ -52,10 +51,7 @@ final class QueryWatch<T> implements Watch {
   private volatile boolean closed;
   private @Nullable T savedValue; // guarded by this object's lock
 
-  /// The index to wait behind; 0 for a read that does not wait.
-  private long index;
-
-  private String token;
+  private final QueryCursor cursor = new QueryCursor();
 
   /// @param hiddenNote the end of a message about missing data; see [Agents.Response#hiddenNote]
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
@@ -71,7 +67,7 @@ final class QueryWatch<T> implements Watch {
     this.transport = reads.transport().watching();
     this.target = target;
     this.parse = parse;
-    this.token = transport.credentials().token();
+    cursor.useToken(transport.credentials().token());
     Optional.ofNullable(this.reads.state())
         .filter(directory -> mayBeStale())
         .flatMap(directory -> directory.load(target))
@@ -87,7 +83,7 @@ final class QueryWatch<T> implements Watch {
         throw e;
       }
       stale = true;
-      index = 0;
+      cursor.reset();
       reads.background().report(e.explained("using the saved state of " + target));
     }
   }
@@ -109,7 +105,7 @@ final class QueryWatch<T> implements Watch {
   void resume(Consumer<? super T> listener) {
     stale = true;
     closed = false;
-    index = 0;
+    cursor.reset();
     Runnable delivery = deliveryTo(listener);
     CountDownLatch attempted = new CountDownLatch(1);
     task =
@@ -177,27 +173,26 @@ final class QueryWatch<T> implements Watch {
 
   private void step(Background.Task self, Runnable delivery, Runnable attempted) {
     long startNanos = System.nanoTime();
-    long previousIndex = index;
-    String currentToken = transport.credentials().token();
-    if (!currentToken.equals(token)) {
-      token = currentToken;
-      index = 0; // another token may see other data at the same index
-    }
+    Result before = state().result();
     try {
       if (!stale || !mayBeStale() || deliverAfter(this::queryStale, self, delivery)) {
         deliverAfter(this::queryCurrent, self, delivery);
       }
     } catch (Throwable e) {
       stale = true;
-      index = 0; // the agent may be a new one with smaller indexes
+      cursor.reset();
       throw e;
     } finally {
       attempted.run();
     }
-    if (index <= previousIndex) {
-      self.pause(
-          (stale ? STALE_INTERVAL : MIN_INTERVAL).minusNanos(System.nanoTime() - startNanos));
-    }
+    self.pause(
+        stale && !hasProgressed(before)
+            ? Agents.rest(STALE_INTERVAL, startNanos)
+            : cursor.pause(System.nanoTime()));
+  }
+
+  private boolean hasProgressed(Result before) {
+    return state().result().index() > before.index();
   }
 
   private boolean deliverAfter(BooleanSupplier query, Background.Task self, Runnable delivery) {
@@ -214,7 +209,7 @@ final class QueryWatch<T> implements Watch {
     Agents.Response response = transport.get(Consistency.STALE.apply(target));
     acceptUnlessOlder(response);
     if (response.hasLeader()) {
-      index = 0;
+      cursor.reset();
     } else {
       transport.leaveAgentOf(response);
     }
@@ -223,9 +218,10 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryCurrent() {
-
     String query = reads.consistency().apply(target);
-    stale = !acceptCurrent(index == 0 ? transport.get(query) : transport.await(query, index, WAIT));
+    BlockingQuery blocking = cursor.next(transport.credentials().token(), WAIT, System.nanoTime());
+    stale =
+        !acceptCurrent(blocking == null ? transport.get(query) : transport.await(query, blocking));
     if (stale) {
       reads.reportStale(target);
     }
@@ -251,7 +247,7 @@ final class QueryWatch<T> implements Watch {
     response.listBody(); // throws for an error, which has no index
     Result last = state == null ? null : state().result();
     if (last != null && response.index() < last.index()) {
-      index = last.index();
+      cursor.answered(last.index());
       return false;
     }
     accept(response);
@@ -265,7 +261,7 @@ final class QueryWatch<T> implements Watch {
 
   private void accept(Result next) {
     state = new State<>(next, parse.apply(Json.parse(next.body())));
-    index = Math.max(1, next.index());
+    cursor.answered(next.index());
   }
 
   private boolean mayBeStale() {

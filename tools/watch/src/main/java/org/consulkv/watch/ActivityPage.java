@@ -30,7 +30,11 @@ public record ActivityPage(
 
   /// @throws ClientError also if the log is disabled, or the agent has none
   public static ActivityPage read(Request request) {
-    try (Response response = request.send()) {
+    return read(request.send());
+  }
+
+  static ActivityPage read(Response response) {
+    try (response) {
       if (response.status() == 404) {
         throw new ClientError(
             "the agent has no activity log; it needs consul-kv", response.status());

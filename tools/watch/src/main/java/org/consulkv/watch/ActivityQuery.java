@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// @param keyPrefix null for any row; the empty prefix selects the rows of all keys
 public record ActivityQuery(
     String service, String node, @Nullable String keyPrefix, String filter, boolean failuresOnly) {
-  private static final Duration WAIT = Duration.ofMinutes(1);
+  public static final Duration WAIT = Duration.ofMinutes(1);
 
   /// Ends a request whose connection has died in silence.
-  public static final Duration TIMEOUT = WAIT.plusSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  /// The same for a blocking query, whose wait comes on top.
+  public static final Duration WAIT_TIMEOUT = TIMEOUT.minus(WAIT);
 
   public ActivityQuery {
     if (keyPrefix != null && keyPrefix.startsWith("/")) {
@@ -26,7 +29,11 @@ public record ActivityQuery(
 
   /// Returns the request for the earliest rows.
   public Request request(Transport client, long limit) {
-    Request request = client.withTimeout(TIMEOUT).get("/v1/activity");
+    return request(client, limit, TIMEOUT);
+  }
+
+  public Request request(Transport client, long limit, Duration timeout) {
+    Request request = client.withTimeout(timeout).get("/v1/activity");
     parameters(limit).forEach(request::param);
     return request;
   }
@@ -49,15 +56,6 @@ public record ActivityQuery(
       parameters.put("key", keyPrefix);
     }
     return parameters;
-  }
-
-  /// Makes a request wait for a change.
-  ///
-  /// @param index that of the last response; empty to get a response at once
-  public static Request blocking(Request request, String index) {
-    return index.isEmpty()
-        ? request
-        : request.param("index", index).param("wait", WAIT.toSeconds() + "s");
   }
 
   private String expression() {

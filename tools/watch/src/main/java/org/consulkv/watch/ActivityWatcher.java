@@ -11,6 +11,7 @@ import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the new rows of the activity log to a handler, in order.
@@ -34,6 +35,7 @@ public final class ActivityWatcher {
   private static final long MAX_OUTAGE_RETRY_SECONDS = 2;
 
   private final ActivityQuery query;
+  private final QueryCursor cursor = new QueryCursor();
   private final Supplier<Ends> ends;
   private final RetryDelay delay;
   private final Watcher.ErrorOutput errors;
@@ -82,12 +84,16 @@ public final class ActivityWatcher {
     while (true) {
       try {
         boolean isFirst = handled == null;
-        ActivityPage page = ActivityPage.read(request(ends.get().client()));
+        ActivityPage page =
+            ActivityPage.read(cursor.send(request(ends.get().client()), ActivityQuery.WAIT));
         boolean isPast = isFirst && !startsLate;
         if (!isPast && !deliver(page.rowsAfter(handled), page.index())) {
           return;
         }
         handled = page;
+        if (page.hasMore()) {
+          cursor.reset();
+        }
         startsLate &= page.hasMore();
         failure = "";
         retrySeconds = 1;
@@ -106,16 +112,10 @@ public final class ActivityWatcher {
     if (handled == null && !startsLate) {
       return query.request(client, 1).param("latest", "");
     }
-    Request request = query.request(client, ROWS_PER_CALL);
+    Request request = query.request(client, ROWS_PER_CALL, ActivityQuery.WAIT_TIMEOUT);
     long ageMillis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
     request.paramIf(startsLate, "since", ageMillis + "ms");
-    if (handled == null) {
-      return request;
-    }
-    // After a failure, the index may be that of another cluster.
-    boolean waits = !handled.hasMore() && failure.isEmpty();
-    return ActivityQuery.blocking(
-        request.param("after", Long.toString(handled.next())), waits ? handled.index() : "");
+    return handled == null ? request : request.param("after", Long.toString(handled.next()));
   }
 
   /// Returns whether the watch continues.
@@ -147,6 +147,7 @@ public final class ActivityWatcher {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
+    cursor.reset();
     startsLate |= handled == null;
     if (!error.text().equals(failure)) {
       failure = error.text();

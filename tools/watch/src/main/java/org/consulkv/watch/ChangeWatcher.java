@@ -1,9 +1,12 @@
 package org.consulkv.watch;
 
+import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
@@ -11,6 +14,7 @@ import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.watch.ChangeFeed;
 
 /// Follows the stream of changes of a key prefix or a service. The handler receives lists of
 /// events: one group of changes, or the whole state from `reset` to `sync`. After a failure of the
@@ -18,18 +22,14 @@ import org.consulkv.protocol.retry.RetryDelay;
 ///
 /// Threading: confined to one thread.
 public final class ChangeWatcher {
-  private static final String NDJSON = "application/x-ndjson";
-
-  /// Three times the interval of heartbeats.
-  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(90);
-
   private static final long MAX_RETRY_SECONDS = 30;
 
   private final Transport client;
   private final WatchQuery query;
   private final Watcher.WatchHandler handler;
   private final FailureHandler failures;
-  private String lastId = "0";
+  private final ChangeFeed feed = new ChangeFeed(ChangeFeed.DEFAULT_HEARTBEAT);
+  private boolean hasDelivered;
   private long retrySeconds = 1;
 
   /// Reports a failure and waits before the next attempt, or ends the watch by throwing.
@@ -75,16 +75,16 @@ public final class ChangeWatcher {
   /// @throws CommandError if the agent has no streams
   public void run() throws InterruptedException {
     while (true) {
-      try (Response response =
-          query
-              .requestChanges(client)
-              .header("Accept", NDJSON)
-              .header("Last-Event-ID", lastId)
-              .send()) {
-        requireStream(response);
-        response.setReadTimeout(SILENCE_TIMEOUT);
+      try (Response response = feed.resuming(query.requestChanges(client)).send()) {
         follow(response);
         return;
+      } catch (ChangeFeed.Unsupported e) {
+        throw new CommandError(
+            e.hasStreams()
+                ? "The agent does not support streams of these changes; upgrade it"
+                : "The agent does not support streams, which a watch of changes needs");
+      } catch (EOFException e) {
+        retryLater(new ClientError("the stream has ended"));
       } catch (IOException | JsonError e) {
         retryLater(
             new ClientError(
@@ -96,107 +96,73 @@ public final class ChangeWatcher {
     }
   }
 
-  private static void requireStream(Response response) {
-    response.expect(200, 404);
-    if (!response.header("Content-Type").equals(NDJSON)) {
-      throw new CommandError("The agent does not support streams, which a watch of changes needs");
-    }
-  }
-
   private void follow(Response response) throws IOException, InterruptedException {
-    var lines = new Lines(response.body());
-    try (WatchResult line = query.newResult();
-        WatchResult events = query.newResult()) {
-      boolean hasPut = false;
-      while (lines.next(line)) {
-        JsonObject event = parse(line);
-        switch (event.text("Type")) {
-          case "error" -> throw new ClientError(event.text("Message"));
-          case "reset", "put", "delete", "sync" -> {
-            hasPut |= event.text("Type").equals("put");
-            events.write(events.length() == 0 ? '[' : ',');
-            line.open().transferTo(events);
-          }
-          case "result" ->
-              throw new CommandError(
-                  "The agent does not support streams of these changes; upgrade it");
-          case "threshold" -> {
-            if (event.isTrue("BelowThreshold")) {
-              client.recordBelowThreshold();
-            }
-          }
-          default -> {} // heartbeats, and events of later releases
-        }
-        if (event.isTrue("Last") || event.text("Type").equals("sync")) {
-          if (lastId.equals("0") && !hasPut) {
+    feed.open(response);
+    while (true) {
+      try (var group = new Events()) {
+        OptionalLong index = feed.read(group);
+        if (index.isPresent()) {
+          if (!hasDelivered && !group.hasPut) {
             response.recordEmpty();
           }
-          if (!deliver(event.number("Index"), events)) {
+          if (!deliver(index.getAsLong(), group.events)) {
             return;
           }
-        }
-        if (events.length() == 0) {
-          lastId = event.text("ID");
-          retrySeconds = 1;
+          hasDelivered = true;
+          feed.acknowledge();
         }
       }
+      retrySeconds = 1;
     }
-    throw new ClientError("the stream has ended");
   }
 
-  /// Returns the fields of an event that control the stream.
-  private static JsonObject parse(WatchResult line) throws IOException, InterruptedException {
-    var control = new JsonObject();
-    WatchResult.inTurn(() -> {
-      if (!(line.value() instanceof JsonObject event)) {
-        throw new ClientError("malformed event");
-      }
-      for (String name : List.of("Type", "ID", "Index", "Last", "Message", "BelowThreshold")) {
-        JsonObject _ = control.put(name, event.get(name));
-      }
-    });
-    return control;
-  }
-
-  /// Completes the list of events, and empties it after the handler has read it.
+  /// Completes the list of events, and returns whether the watch continues.
   private boolean deliver(long index, WatchResult events) throws IOException {
     events.write(events.length() == 0 ? "[]\n" : "]\n");
     boolean continues = handler.handle(Long.toString(index), events);
     if (continues && handler.hasFailed()) {
       throw new ClientError("the handler failed");
     }
-    events.clear();
     return continues;
   }
 
-  /// Splits a stream into lines of any length.
-  private static final class Lines {
-    private final InputStream in;
-    private final byte[] buffer = new byte[8192];
-    private int start;
-    private int limit;
+  /// A group as a JSON list, which may be larger than the memory.
+  private final class Events implements ChangeFeed.Group, Closeable {
+    private final WatchResult line = query.newResult();
+    private final WatchResult events = query.newResult();
+    private boolean hasPut;
 
-    Lines(InputStream in) {
-      this.in = in;
+    @Override
+    public JsonObject parse(InputStream text) throws IOException, InterruptedException {
+      line.clear();
+      text.transferTo(line);
+      var control = new JsonObject();
+      WatchResult.inTurn(() -> {
+        if (!(line.value() instanceof JsonObject event)) {
+          throw new ClientError("malformed event");
+        }
+        for (String name : List.of("Type", "ID", "Index", "Last", "Message", "BelowThreshold")) {
+          JsonObject _ = control.put(name, event.get(name));
+        }
+      });
+      if (control.isTrue("BelowThreshold")) {
+        client.recordBelowThreshold();
+      }
+      return control;
     }
 
-    /// Replaces the content of `line` by the next line, and returns false if there is none.
-    boolean next(WatchResult line) throws IOException {
-      line.clear();
-      while (limit >= 0) {
-        int end = start;
-        while (end < limit && buffer[end] != '\n') {
-          end++;
-        }
-        line.write(buffer, start, end - start);
-        if (end < limit) {
-          start = end + 1;
-          return true;
-        }
-        start = 0;
-        limit = in.read(buffer);
+    @Override
+    public void add(JsonObject event) throws IOException {
+      hasPut |= event.text("Type").equals("put");
+      events.write(events.length() == 0 ? '[' : ',');
+      line.open().transferTo(events);
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (line) {
+        events.close();
       }
-      return line.length() > 0;
     }
   }
 

@@ -13,6 +13,7 @@ import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.watch.QueryCursor;
 
 /// The request of a watch, and the part of its response that is passed to handlers.
 public final class WatchQuery {
@@ -97,14 +98,8 @@ public final class WatchQuery {
         + (spec.state().isEmpty() ? "any" : PercentEncoding.segment(spec.state()));
   }
 
-  /// Returns the request that waits until the response has changed.
-  ///
-  /// @param cursor the cursor of the last response; empty to get a response at once
-  Request request(Transport client, String cursor) {
+  Request request(Transport client) {
     Request request = client.get(path);
-    if (!cursor.isEmpty()) {
-      request.param(byHash() ? "hash" : "index", cursor);
-    }
     request.paramIf(spec.type().equals("keyprefix"), "recurse", "");
     if (spec.type().equals("event") && !spec.name().isEmpty()) {
       request.param("name", spec.name());
@@ -122,26 +117,21 @@ public final class WatchQuery {
 
   /// Returns the request for a stream of changes, without its headers.
   Request requestChanges(Transport client) {
-    Request request = request(client, "");
+    Request request = request(client);
     return isKeys() ? request : request.param("changes", "");
   }
 
-  /// Returns the index or hash that identifies a response.
-  String cursor(Response response) {
-    return response.header(byHash() ? "X-Consul-ContentHash" : "X-Consul-Index");
-  }
-
-  /// Whether cursors are numbers that only increase, except when the servers were reset.
-  boolean isOrdered() {
-    return !byHash() && !isEvents();
+  QueryCursor newCursor() {
+    return new QueryCursor(
+        switch (spec.type()) {
+          case "agent_service" -> QueryCursor.Kind.HASH;
+          case "event" -> QueryCursor.Kind.UNORDERED_INDEX;
+          default -> QueryCursor.Kind.INDEX;
+        });
   }
 
   private boolean isKeys() {
     return spec.type().startsWith("key");
-  }
-
-  private boolean byHash() {
-    return spec.type().equals("agent_service");
   }
 
   /// Whether responses are lists of events, of which handlers receive only the new ones.

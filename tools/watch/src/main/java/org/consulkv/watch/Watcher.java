@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
@@ -15,18 +15,14 @@ import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
 /// Repeats a blocking query, and calls a handler whenever the response has changed.
 ///
-/// An index means nothing in a cluster that has replaced the former one, where a query would sleep
-/// through all changes below it. That can happen without a failed request: while the handler runs,
-/// or behind a load balancer. So each long wait follows a short one that has found no change.
-///
 /// Threading: confined to one thread. [#run] returns when the handler ends the watch or the thread
 /// is interrupted.
 public final class Watcher {
-  private static final String SHORT_WAIT = "5s";
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(3);
 
@@ -35,14 +31,16 @@ public final class Watcher {
   private final WatchHandler handler;
   private final RetryDelay pause;
   private final ErrorOutput errors;
-  private String cursor = "";
+  private final QueryCursor cursor;
+
+  /// The index or the hash of the last response; empty after a failure.
+  private String position = "";
 
   /// The digest of the last value that the handler has received.
   private byte[] last = {};
 
   private int failures;
   private boolean started;
-  private boolean mayWaitLong;
 
   /// Receives an error message for each failed attempt.
   public interface ErrorOutput {
@@ -57,6 +55,7 @@ public final class Watcher {
       ErrorOutput errors) {
     this.client = client;
     this.query = query;
+    cursor = query.newCursor();
     this.handler = handler;
     this.pause = pause;
     this.errors = errors;
@@ -80,24 +79,17 @@ public final class Watcher {
   }
 
   private boolean poll() throws IOException, InterruptedException {
-    String previous = cursor;
-    String current;
-    boolean waitsBriefly = query.isOrdered() && !cursor.isEmpty() && !mayWaitLong;
-    Request request = query.request(client, cursor);
-    request.paramIf(waitsBriefly, "wait", SHORT_WAIT);
+    String previous = position;
     try (WatchResult result = query.newResult()) {
-      try (Response response = request.send()) {
-        current = query.cursor(response);
+      try (Response response = cursor.send(query.request(client), BlockingQuery.AGENT_DEFAULT)) {
+        position = cursor.positionOf(response);
         query.receive(response, result);
       }
-      boolean wentBack =
-          query.isOrdered()
-              && Long.compareUnsigned(Response.parseIndex(current), Response.parseIndex(previous))
-                  < 0;
-      cursor = wentBack ? "" : current;
-      boolean isNew = query.isEvents() ? selectUnseen(result, previous) : recordIfChanged(result);
-      mayWaitLong = waitsBriefly && !isNew;
-      return !isNew || handler.handle(current, result);
+      if (!(query.isEvents() ? selectUnseen(result, previous) : recordIfChanged(result))) {
+        return true;
+      }
+      cursor.resultChanged();
+      return handler.handle(position, result);
     }
   }
 
@@ -111,7 +103,7 @@ public final class Watcher {
   /// Removes the events that the handler has seen, and returns whether to call it. An agent keeps
   /// only 256 events, each of which fits into a packet.
   private boolean selectUnseen(WatchResult result, String previous) throws IOException {
-    if (cursor.equals(previous) && !previous.isEmpty()) {
+    if (position.equals(previous) && !previous.isEmpty()) {
       return false;
     }
     List<?> unseen = UnseenEvents.after(previous, JsonReader.read(result.open().readAllBytes()));
@@ -127,7 +119,8 @@ public final class Watcher {
       throw new InterruptedException();
     }
     failures++;
-    cursor = "";
+    position = "";
+    cursor.reset();
     long seconds = Math.min(RETRY.toSeconds() * failures * failures, LONGEST_RETRY.toSeconds());
     errors.print(
         "[ERR] consul.watch: Watch (type: "

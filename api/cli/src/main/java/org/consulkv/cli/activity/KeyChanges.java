@@ -8,7 +8,9 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.watch.ActivityPage;
 import org.consulkv.watch.ActivityQuery;
 import org.consulkv.watch.ActivityText;
@@ -31,6 +33,7 @@ final class KeyChanges {
   private final String path;
   private final Notices notices;
   private final boolean includesWatches;
+  private final QueryCursor cursor = new QueryCursor();
   private boolean isAvailable = true;
 
   /// The newest change that was read.
@@ -65,11 +68,13 @@ final class KeyChanges {
 
   /// Returns a request that waits until there may be something to read.
   Request nextChange() {
-    return ActivityQuery.blocking(request(1), responseIndex);
+    return cursor
+        .after(responseIndex, client, ActivityQuery.WAIT)
+        .apply(request(client.withTimeout(ActivityQuery.WAIT_TIMEOUT), 1));
   }
 
-  private Request request(int limit) {
-    return client.get(path).param("recurse", "").param("limit", Integer.toString(limit));
+  private Request request(Transport through, int limit) {
+    return through.get(path).param("recurse", "").param("limit", Integer.toString(limit));
   }
 
   /// Returns the latest changes in the range that no earlier call has passed, the oldest first.
@@ -77,7 +82,7 @@ final class KeyChanges {
     var scan = new Scan(range, limit);
     for (int i = 0; i < LIMITS.size() && isAvailable && !scan.hasEnded; i++) {
       scan = new Scan(range, limit);
-      try (Response response = request(LIMITS.get(i)).send()) {
+      try (Response response = request(client, LIMITS.get(i)).send()) {
         scan.read(response, LIMITS.get(i));
       }
     }

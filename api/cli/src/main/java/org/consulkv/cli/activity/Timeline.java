@@ -1,5 +1,6 @@
 package org.consulkv.cli.activity;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.watch.ActivityPage;
 import org.consulkv.watch.ActivityQuery;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class Timeline {
   private final ActivityQuery query;
   private final @Nullable KeyChanges keys;
   private final List<JsonObject> heldBack = new ArrayList<>();
+  private final QueryCursor cursor = new QueryCursor();
   private ActivityPage page;
   private CompletableFuture<Void> logChanged = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> keysChanged = CompletableFuture.completedFuture(null);
@@ -76,7 +79,7 @@ final class Timeline {
   /// @throws ClientError after which it may be called again
   List<JsonObject> next() {
     ActivityPage previous = page;
-    ActivityPage read = ActivityPage.read(afterPage(ROUND_LIMIT));
+    ActivityPage read = ActivityPage.read(afterPage(ROUND_LIMIT, ActivityQuery.TIMEOUT));
     long known = read.hasMore() ? 0 : lastIndex(heldBack);
     if (keys != null) {
       heldBack.addAll(keys.read(ALL_TIME, ROUND_LIMIT));
@@ -85,8 +88,8 @@ final class Timeline {
     return merge(read.rowsAfter(previous), known);
   }
 
-  private Request afterPage(int limit) {
-    return query.request(client, limit).param("after", Long.toString(page.next()));
+  private Request afterPage(int limit, Duration timeout) {
+    return query.request(client, limit, timeout).param("after", Long.toString(page.next()));
   }
 
   /// @param completeUpTo an index up to which the log is known to have no further rows
@@ -111,7 +114,11 @@ final class Timeline {
       return;
     }
     if (logChanged.isDone()) {
-      logChanged = send(ActivityQuery.blocking(afterPage(1), page.index()));
+      logChanged =
+          send(
+              cursor
+                  .after(page.index(), client, ActivityQuery.WAIT)
+                  .apply(afterPage(1, ActivityQuery.WAIT_TIMEOUT)));
     }
     CompletableFuture<?> any = logChanged;
     if (keys != null && keys.isAvailable()) {

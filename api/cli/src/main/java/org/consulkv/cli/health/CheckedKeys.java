@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
@@ -22,8 +23,8 @@ record CheckedKeys(
 
   /// Reads all pages.
   ///
-  /// @param index to wait for a change; empty to read at once
-  static CheckedKeys read(Client client, boolean namesPassing, String index) {
+  /// @param blocking may make the first request wait for a change
+  static CheckedKeys read(Client client, boolean namesPassing, UnaryOperator<Request> blocking) {
     List<JsonObject> named = new ArrayList<>();
     Map<Severity, Long> counts = new EnumMap<>(Severity.class);
     String firstIndex = "";
@@ -32,11 +33,7 @@ record CheckedKeys(
     do {
       Request request = client.get("/v1/internal/ui/folder-health");
       request.paramIf(namesPassing, "all", "");
-      if (!after.isEmpty()) {
-        request = request.param("after", after);
-      } else if (!index.isEmpty()) {
-        request = request.param("index", index).param("wait", "1m");
-      }
+      request = after.isEmpty() ? blocking.apply(request) : request.param("after", after);
       try (Response response = request.send()) {
         // 403 is a blocked endpoint, or an unknown token, which the request for checks reports.
         if (response.status() == 404 || response.status() == 403) {

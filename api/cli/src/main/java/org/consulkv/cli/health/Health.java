@@ -23,9 +23,11 @@ import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.watch.QueryCursor;
 
 /// `consul health`.
 public final class Health extends ClientCommand {
+  private static final Duration WAIT = Duration.ofMinutes(1);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   /// Limits the rate of requests in a cluster whose checks change all the time.
@@ -41,6 +43,7 @@ public final class Health extends ClientCommand {
       flags.toggle("watch", "Keeps running, and prints the result again when it changes");
 
   private final Supplier<Instant> clock;
+  private final QueryCursor cursor = new QueryCursor();
   private final RetryDelay delay;
 
   public Health() {
@@ -187,7 +190,9 @@ public final class Health extends ClientCommand {
   /// Reads the keys first, so that a wait for their index misses no change of the checks.
   private Result read(Client client, String service) {
     CheckedKeys keys =
-        service.isEmpty() ? CheckedKeys.read(client, all.isOn(), "") : CheckedKeys.NONE;
+        service.isEmpty()
+            ? CheckedKeys.read(client, all.isOn(), UnaryOperator.identity())
+            : CheckedKeys.NONE;
     return readChecks(client, service, UnaryOperator.identity(), keys);
   }
 
@@ -198,10 +203,11 @@ public final class Health extends ClientCommand {
       return read(client, service);
     }
     if (last.keys().index().isEmpty()) {
-      UnaryOperator<Request> blocking = it -> it.param("index", last.index()).param("wait", "1m");
-      return readChecks(client, service, blocking, CheckedKeys.NONE);
+      return readChecks(
+          client, service, cursor.after(last.index(), client, WAIT), CheckedKeys.NONE);
     }
-    CheckedKeys keys = CheckedKeys.read(client, all.isOn(), last.keys().index());
+    CheckedKeys keys =
+        CheckedKeys.read(client, all.isOn(), cursor.after(last.keys().index(), client, WAIT));
     return readChecks(client, service, UnaryOperator.identity(), keys);
   }
 
@@ -292,7 +298,7 @@ public final class Health extends ClientCommand {
       } catch (ClientError e) {
         terminal.error(failure() + ", will retry: " + e.text());
         delay.beforeRetry(RETRY, e);
-        // The agent may have started again with lower indexes.
+        cursor.reset();
         failed = true;
       }
     }

@@ -112,7 +112,7 @@ class HealthTest {
     agent
         .on(ALL, 200, list(check("a", "passing", "11:00:00", false)))
         .on(KEYS, 200, "{\"Keys\":[]}", "X-Consul-Index: 7")
-        .on(KEYS + "?index=7&wait=1m", 200, FAILING_KEY);
+        .on(KEYS + "?index=7&wait=5000ms", 200, FAILING_KEY);
     pausesLeft = 1;
 
     run("-watch", "-format=json");
@@ -150,8 +150,8 @@ class HealthTest {
     String failing = list(check("a", "critical", "11:00:00", false));
     agent
         .on(ALL, 200, failing, "X-Consul-Index: 7")
-        .on(ALL + "&index=7&wait=1m", 200, failing, "X-Consul-Index: 8")
-        .on(ALL + "&index=8&wait=1m", 500, "No cluster leader")
+        .on(ALL + "&index=7&wait=5000ms", 200, failing, "X-Consul-Index: 8")
+        .on(ALL + "&index=8&wait=5000ms", 500, "No cluster leader")
         .on(ALL, 200, list(check("a", "passing", "12:00:00", false)), "X-Consul-Index: 2");
     pausesLeft = 3;
 

@@ -40,7 +40,9 @@ class ActivityWatcherTest {
   }
 
   private static String after(long id, boolean waits) {
-    return "GET /v1/activity?after=" + id + (waits ? "&index=7&limit=100&wait=60s" : "&limit=100");
+    return "GET /v1/activity?after="
+        + id
+        + (waits ? "&index=7&limit=100&wait=5000ms" : "&limit=100");
   }
 
   /// @param failingCall the number of the call that fails, from 1

@@ -79,7 +79,7 @@ class ChangeWatcherTest {
   @Test
   void asksAgainForChangesThatAUrlHasRefused() {
     agent
-        .on(STREAM, 200, String.join("\n", RESET, SYNC, LAST), NDJSON)
+        .on(STREAM, 200, String.join("\n", RESET, SYNC, LAST, ""), NDJSON)
         .on(STREAM, 200, "[]")
         .on("POST /hook", 200, "")
         .on("POST /hook", 500, "");
@@ -105,7 +105,7 @@ class ChangeWatcherTest {
 
   @Test
   void failsIfTheAgentSendsWholeResultsOfAService() {
-    agent.on("GET /v1/health/service/web?changes=", 200, "{\"Type\":\"result\"}", NDJSON);
+    agent.on("GET /v1/health/service/web?changes=", 200, "{\"Type\":\"result\"}\n", NDJSON);
 
     assertThat(shell.run("watch", "-type=service", "-service=web", "-changes")).isEqualTo(1);
     assertThat(shell.err()).contains("does not support streams of these changes");

@@ -81,9 +81,9 @@ class WatcherTest {
   void callsItsHandlerOnceForEachChange() throws InterruptedException {
     agent
         .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5")
-        .on("GET /v1/kv/w?index=5&wait=5s", 200, W1, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w?index=5&wait=5000ms", 200, W1, "X-Consul-Index: 5")
         .on("GET /v1/kv/w?index=5", 200, W1, "X-Consul-Index: 6")
-        .on("GET /v1/kv/w?index=6&wait=5s", 200, W2, "X-Consul-Index: 7");
+        .on("GET /v1/kv/w?index=6&wait=5000ms", 200, W2, "X-Consul-Index: 7");
     watch(2);
     assertThat(seen).containsExactly("5 MQ==", "7 Mg==");
   }
@@ -92,8 +92,8 @@ class WatcherTest {
   void reportsAnotherResultWithTheSameIndex() throws InterruptedException {
     agent
         .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5")
-        .on("GET /v1/kv/w?index=5&wait=5s", 200, W2, "X-Consul-Index: 5")
-        .on("GET /v1/kv/w?index=5&wait=5s", 200, W2, "X-Consul-Index: 6");
+        .on("GET /v1/kv/w?index=5&wait=5000ms", 200, W2, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w?index=5&wait=5000ms", 200, W2, "X-Consul-Index: 6");
     watch(2);
     assertThat(seen).containsExactly("5 MQ==", "5 Mg==");
   }
@@ -102,9 +102,9 @@ class WatcherTest {
   void waitsLongOnlyAfterAShortWaitHasConfirmedTheIndex() throws InterruptedException {
     agent
         .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 9")
-        .on("GET /v1/kv/w?index=9&wait=5s", 200, W1, "X-Consul-Index: 9")
+        .on("GET /v1/kv/w?index=9&wait=5000ms", 200, W1, "X-Consul-Index: 9")
         .on("GET /v1/kv/w?index=9", 200, W1, "X-Consul-Index: 9")
-        .on("GET /v1/kv/w?index=9&wait=5s", 200, W2, "X-Consul-Index: 3");
+        .on("GET /v1/kv/w?index=9&wait=5000ms", 200, W2, "X-Consul-Index: 3");
     watch(2);
     assertThat(seen).containsExactly("9 MQ==", "3 Mg==");
   }
@@ -113,7 +113,7 @@ class WatcherTest {
   void startsOverWhenTheIndexDecreases() throws InterruptedException {
     agent
         .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 9")
-        .on("GET /v1/kv/w?index=9&wait=5s", 200, W1, "X-Consul-Index: 3")
+        .on("GET /v1/kv/w?index=9&wait=5000ms", 200, W1, "X-Consul-Index: 3")
         .on("GET /v1/kv/w", 200, W2, "X-Consul-Index: 4");
     watch(2);
     assertThat(seen).containsExactly("9 MQ==", "4 Mg==");
@@ -193,7 +193,7 @@ class WatcherTest {
     String value = "A".repeat(300_000);
     agent
         .on("GET /v1/kv/w", 200, entry("A" + value, 5), "X-Consul-Index: 5")
-        .on("GET /v1/kv/w?index=5&wait=5s", 200, entry("A" + value, 5), "X-Consul-Index: 6")
+        .on("GET /v1/kv/w?index=5&wait=5000ms", 200, entry("A" + value, 5), "X-Consul-Index: 6")
         .on("GET /v1/kv/w?index=6", 200, entry("B" + value, 5), "X-Consul-Index: 7");
 
     watch(2);

@@ -9,9 +9,12 @@ import java.util.List;
 /// @param cursor the index or the hash of the last response
 /// @param maxWait after this time the agent answers without a change
 public record BlockingQuery(String name, String cursor, Duration maxWait) {
-  /// @param index unsigned
+  /// A wait that is not sent, so that the agent's `default_query_time` applies.
+  public static final Duration AGENT_DEFAULT = Duration.ofDays(1);
+
+  /// @param index unsigned; 0, which would not wait, becomes 1
   public static BlockingQuery afterIndex(long index, Duration wait) {
-    return new BlockingQuery("index", Long.toUnsignedString(index), wait);
+    return new BlockingQuery("index", Long.toUnsignedString(index == 0 ? 1 : index), wait);
   }
 
   public static BlockingQuery afterHash(String hash, Duration wait) {
@@ -29,8 +32,9 @@ public record BlockingQuery(String name, String cursor, Duration maxWait) {
 
   /// Each as `name=value`. The wait is rounded up, because the API reads zero as "not set".
   public List<String> parameters() {
-    return List.of(
-        name + "=" + PercentEncoding.query(cursor),
-        "wait=" + Math.max(1, maxWait.plusNanos(999_999).toMillis()) + "ms");
+    String position = name + "=" + PercentEncoding.query(cursor);
+    return maxWait.equals(AGENT_DEFAULT)
+        ? List.of(position)
+        : List.of(position, "wait=" + Math.max(1, maxWait.plusNanos(999_999).toMillis()) + "ms");
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.protocol.watch;
 
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -88,19 +89,30 @@ public final class QueryCursor {
     }
   }
 
+  /// For a caller that sends and paces its reads: records the index of the last one, and returns
+  /// what makes the next one wait.
+  public UnaryOperator<Request> after(String index, Transport transport, Duration wait) {
+    answered(index);
+    BlockingQuery query = next(transport.token(), wait, transport.clock().nanos());
+    return request -> query == null ? request : request.blocking(query);
+  }
+
   /// The index or the hash of a response.
   public String positionOf(Response response) {
-    return kind == Kind.HASH
-        ? response.header("X-Consul-ContentHash")
-        : Long.toUnsignedString(response.index());
+    return response.header(kind == Kind.HASH ? "X-Consul-ContentHash" : "X-Consul-Index");
+  }
+
+  /// Records the token of the next read. Another one may see other data at the same index.
+  public void useToken(String current) {
+    if (token != null && !token.equals(current)) {
+      reset();
+    }
+    token = current;
   }
 
   /// Begins a query, and returns what makes it wait; null if it must not wait.
   public @Nullable BlockingQuery next(String currentToken, Duration wait, long nowNanos) {
-    if (token != null && !token.equals(currentToken)) {
-      reset(); // another token may see other data at the same index
-    }
-    token = currentToken;
+    useToken(currentToken);
     sentNanos = nowNanos;
     isShort = state == State.UNCONFIRMED && kind == Kind.INDEX && wait.compareTo(MODERATE_WAIT) > 0;
     if (state == State.UNKNOWN) {
@@ -117,8 +129,7 @@ public final class QueryCursor {
   }
 
   /// Records the index or the hash of a response.
-  public void answered(String received) {
-    String next = kind != Kind.HASH && received.equals("0") ? "1" : received; // 0 never waits
+  public void answered(String next) {
     boolean wentBack =
         kind == Kind.INDEX
             && Long.compareUnsigned(Response.parseIndex(next), Response.parseIndex(position)) < 0;
