@@ -222,7 +222,7 @@ meth public int status()
 meth public java.lang.String errorKind()
 meth public org.consulkv.client.ConsulException$Kind kind()
 supr java.lang.RuntimeException
-hfds CONNECTION_LIMIT,KIND_HEADER,MAX_CAUSES,TOO_MANY_REQUESTS,effect,errorKind,isOverload,kind,likelyKind,retryAfter,status
+hfds CONNECTION_LIMIT,MAX_CAUSES,error,kind
 
 CLSS public final static !enum org.consulkv.client.ConsulException$Kind
  outer org.consulkv.client.ConsulException

@@ -29,14 +29,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.client.Connections.Lane;
 import org.consulkv.client.Connections.Lease;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.RetryAfter;
 import org.consulkv.protocol.http.RetryBudget;
+import org.consulkv.protocol.retry.Retries;
 
 /// Sends requests to the agents. Its variants, such as [#firstAgent], share its connections and are
 /// closed with it.
@@ -46,15 +48,10 @@ final class Agents implements AutoCloseable {
   static final byte[] NO_BODY = {};
   static final String NDJSON = "application/x-ndjson";
 
-  /// These routes use status 429 for their result.
-  private static final Pattern HEALTH_ROUTE =
-      Pattern.compile("/v1/(agent|operator/autopilot)/health.*");
-
   /// Every agent refuses a `GET` of this path at once, without asking a server.
   private static final String PROBE = "/v1/kv-renew/probe";
 
   private static final long RECENT_CONTACT_MILLIS = 1000;
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(70);
 
   private final Failover failover;
 
@@ -359,23 +356,19 @@ final class Agents implements AutoCloseable {
   /// next connection may reach another agent. No attempt starts later than the limit after the
   /// first one, or without a budget.
   <T> T retryDuring(Duration limit, Supplier<T> action) {
-    long startNanos = System.nanoTime();
-    for (boolean isRetry = false; ; isRetry = true) {
-      try {
-        T result = action.get();
-        if (isRetry) {
-          failover.refundRetry();
-        }
-        return result;
-      } catch (ConsulException e) {
-        if (!e.isTransient()
-            || e.isOverload()
-            || rest(limit, startNanos).isNegative()
-            || !failover.tryTakeRetry()) {
-          throw e;
-        }
-        pause(Backoff.jittered(RETRY_PAUSE, e));
-      }
+    try {
+      return Retries.during(
+          new JdkTransport(this),
+          limit,
+          () -> {
+            try {
+              return action.get();
+            } catch (ConsulException e) {
+              throw e.toClientError();
+            }
+          });
+    } catch (ClientError e) {
+      throw ConsulException.of(e);
     }
   }
 
@@ -438,7 +431,8 @@ final class Agents implements AutoCloseable {
       response = new Response(address, exchange.apply(request));
     } while (response.status() == 403 && credentials.hasNewerTokenThan(request));
     if (response.status() >= 500
-        || (response.status() == 429 && !HEALTH_ROUTE.matcher(target).matches())) {
+        || (response.status() == 429
+            && !RetryAfter.of(target.replaceFirst("\\?.*", ""), 429, response::header).isZero())) {
       response.requireOk();
     }
     return response;

@@ -41,7 +41,8 @@ final class Backoff {
   /// Returns from 50 to 100 % of a pause, or from 100 to 150 % of the failure's `Retry-After` if
   /// that is longer. Clients that have failed together then do not retry together.
   static Duration jittered(Duration pause, Throwable failure) {
-    long askedMillis = failure instanceof ConsulException call ? call.retryAfter().toMillis() : 0;
+    long askedMillis =
+        failure instanceof ConsulException call ? call.toClientError().retryAfter().toMillis() : 0;
     double random = ThreadLocalRandom.current().nextDouble(0.5);
     return Duration.ofMillis(
         (long) Math.max(pause.toMillis() * (0.5 + random), askedMillis * (1 + random)));

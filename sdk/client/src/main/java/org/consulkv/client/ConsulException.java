@@ -3,17 +3,12 @@ package org.consulkv.client;
 import java.net.http.HttpHeaders;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.NetworkFault;
+import org.consulkv.protocol.http.RequestFailure;
 import org.jspecify.annotations.Nullable;
 
 /// A call failed. Expected outcomes, such as a missing key or a refused compare-and-set, are return
@@ -64,43 +59,23 @@ public final class ConsulException extends RuntimeException {
       "; an agent accepts limits.http_max_conns_per_client connections (200 by default) from all"
           + " processes with one IP address: close unused watches, or raise that limit";
 
-  private static final int TOO_MANY_REQUESTS = 429;
   private static final int MAX_CAUSES = 32;
-  private static final String KIND_HEADER = "X-Consul-Error-Kind";
 
   private final Kind kind;
-  private final int status;
-  private final Duration retryAfter;
-  private final boolean isOverload;
 
-  /// The headers `X-Consul-Error-Kind` and `X-Consul-Error-Effect`; empty if they were missing.
-  private final String errorKind;
-
-  private final String effect;
-
-  /// The [#errorKind], or a guess for an agent that sends none.
-  private final String likelyKind;
+  /// The same failure as the protocols classify it, without a cause.
+  private final ClientError error;
 
   ConsulException(Kind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
-    this.status = 0;
-    this.retryAfter = Duration.ZERO;
-    this.errorKind = "";
-    this.effect = "";
-    this.likelyKind = "";
-    this.isOverload = false;
+    this.error = classify(kind, message, cause);
   }
 
   private ConsulException(String message, ConsulException cause) {
     super(message, cause);
     this.kind = cause.kind;
-    this.status = cause.status;
-    this.retryAfter = cause.retryAfter;
-    this.errorKind = cause.errorKind;
-    this.effect = cause.mayHaveApplied() ? "unknown" : cause.effect;
-    this.likelyKind = cause.likelyKind;
-    this.isOverload = cause.isOverload;
+    this.error = cause.error;
   }
 
   ConsulException(int status, String call, String body) {
@@ -110,58 +85,48 @@ public final class ConsulException extends RuntimeException {
   /// @param errorKind empty if there is none
   ConsulException(int status, String call, String body, String errorKind) {
     this(
-        status,
         call,
-        body,
-        HttpHeaders.of(Map.of(KIND_HEADER, List.of(errorKind)), (name, value) -> true));
+        ClientError.ofResponse(
+            "", status, it -> it.equals(FailureKind.HEADER) ? errorKind : "", body));
   }
 
   ConsulException(int status, String call, String body, HttpHeaders headers) {
+    this(call, ClientError.ofResponse("", status, it -> headers.firstValue(it).orElse(""), body));
+  }
+
+  ConsulException(String call, ClientError response) {
     super(
         call
             + " failed with status "
-            + status
+            + response.status()
             + ": "
-            + body.strip()
-            + (likelyKind(status, body, headers).equals("too-many-connections")
-                ? CONNECTION_LIMIT
-                : ""));
-    this.status = status;
-    this.errorKind = headers.firstValue(KIND_HEADER).orElse("");
-    this.effect = headers.firstValue("X-Consul-Error-Effect").orElse("");
-    this.likelyKind = likelyKind(status, body, headers);
-    this.isOverload =
-        status == TOO_MANY_REQUESTS
-            || (errorKind.equals("overloaded") && headers.firstValue("Retry-After").isPresent());
-    this.retryAfter =
-        isOverload ? parseRetryAfter(headers.firstValue("Retry-After").orElse("1")) : Duration.ZERO;
+            + response.reason().strip()
+            + (response.isConnectionLimit() ? CONNECTION_LIMIT : ""));
+    this.error = response;
     this.kind =
-        status == 401 || status == 403
+        response.status() == 401 || response.status() == 403
             ? Kind.DENIED
-            : status < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
+            : response.status() < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
   }
 
-  /// Consul names no kind. Only this method knows the texts of its errors.
-  private static String likelyKind(int status, String body, HttpHeaders headers) {
-    String named = headers.firstValue(KIND_HEADER).orElse("");
-    if (!named.isEmpty()) {
-      return named;
-    } else if (status == TOO_MANY_REQUESTS && body.contains("concurrent connections")) {
-      return "too-many-connections";
+  /// For a failure without an error response. A refused certificate is no outage.
+  private static ClientError classify(Kind kind, String message, @Nullable Throwable cause) {
+    if (kind == Kind.CONNECTION_LOST
+        && causes(cause).anyMatch(CertificateException.class::isInstance)) {
+      return classified(message, FailureKind.OTHER, NetworkFault.CERTIFICATE_UNTRUSTED);
     }
-    return status == 500 && body.contains("Session TTL '") ? "bad-request" : "";
+    return switch (kind) {
+      case UNREACHABLE -> classified(message, FailureKind.NO_RESPONSE, NetworkFault.UNREACHABLE);
+      case TIMEOUT, CONNECTION_LOST, NO_INSTANCE, SERVER_ERROR ->
+          new ClientError(message, RequestFailure.NO_RESPONSE);
+      case UNSUPPORTED -> classified(message, FailureKind.EXCLUDED, NetworkFault.OTHER);
+      case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE -> new ClientError(message);
+    };
   }
 
-  /// RFC 9110, section 10.2.3: seconds or a date. Consul sends neither.
-  private static Duration parseRetryAfter(String value) {
-    try {
-      return value.matches("[0-9]{1,9}")
-          ? Duration.ofSeconds(Long.parseLong(value))
-          : Duration.between(
-              Instant.now(), DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from));
-    } catch (DateTimeParseException e) {
-      return Duration.ofSeconds(1);
-    }
+  private static ClientError classified(String message, FailureKind kind, NetworkFault fault) {
+    int status = kind == FailureKind.NO_RESPONSE ? RequestFailure.NO_RESPONSE : -1;
+    return new ClientError(message, status, kind, fault, message, Duration.ZERO);
   }
 
   /// Returns the error that a protocol has thrown, as one of the public API.
@@ -173,23 +138,11 @@ public final class ConsulException extends RuntimeException {
 
   /// Returns this error as the protocols know it.
   ClientError toClientError() {
-    String message = String.valueOf(getMessage());
-    FailureKind named =
-        status > 0
-            ? FailureKind.of(status, likelyKind)
-            : isTransient() ? FailureKind.NO_RESPONSE : FailureKind.OTHER;
-    return new ClientError(
-            message,
-            status > 0 || isTransient() ? status : -1,
-            named,
-            NetworkFault.OTHER,
-            message,
-            retryAfter)
-        .causedBy(this);
+    return error.causedBy(this);
   }
 
   /// An error and its causes, which may form a cycle.
-  static Stream<Throwable> causes(Throwable error) {
+  static Stream<Throwable> causes(@Nullable Throwable error) {
     return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
@@ -201,37 +154,7 @@ public final class ConsulException extends RuntimeException {
   /// Whether a limit or the load of the servers is the cause, so that the agent itself works. One
   /// that is stopping also reports `overloaded`, but without `Retry-After`.
   boolean isOverload() {
-    return isOverload;
-  }
-
-  /// Whether an [overload][#isOverload] has refused the request before it had an effect.
-  boolean isThrottled() {
-    return isOverload && !effect.equals("unknown");
-  }
-
-  /// Whether the agent has declared that the request has changed nothing.
-  boolean isDeclaredHarmless() {
-    return effect.equals("none");
-  }
-
-  /// Whether the agent has refused the request for what it asks, so that any other would too.
-  boolean isRefusedEverywhere() {
-    return likelyKind.equals("refused") || isMistake();
-  }
-
-  /// The API has status 500 for some mistakes of the caller.
-  private boolean isMistake() {
-    return Set.of("bad-request", "forbidden", "unknown-token", "disabled").contains(likelyKind);
-  }
-
-  /// Whether the token may be valid, but the agent reaches no server that could check it.
-  boolean isUnverified() {
-    return likelyKind.equals("unverified-token");
-  }
-
-  /// The least time before the next request; zero or negative for none.
-  Duration retryAfter() {
-    return retryAfter;
+    return error.isRefusal();
   }
 
   /// Whether a write may have been applied, or may still be. If not, it is safe to repeat. This
@@ -245,8 +168,10 @@ public final class ConsulException extends RuntimeException {
   }
 
   private boolean mayHaveAppliedHere() {
-    if (!effect.isEmpty()) {
-      return !isDeclaredHarmless();
+    if (getCause() instanceof ConsulException explained && explained.mayHaveApplied()) {
+      return true;
+    } else if (!error.effect().isEmpty()) {
+      return !error.effect().equals("none");
     }
     return switch (kind) {
       case TIMEOUT, CONNECTION_LOST, INTERRUPTED, SERVER_ERROR, MALFORMED_RESPONSE -> true;
@@ -256,14 +181,7 @@ public final class ConsulException extends RuntimeException {
 
   /// Whether an outage or an overload explains this error, and not the settings or the input.
   boolean isTransient() {
-    return switch (kind) {
-      case UNREACHABLE, TIMEOUT, NO_INSTANCE -> true;
-      case SERVER_ERROR -> !isMistake();
-      case DENIED -> isUnverified();
-      case CONNECTION_LOST -> causes(this).noneMatch(CertificateException.class::isInstance);
-      case REFUSED -> status == TOO_MANY_REQUESTS;
-      case INTERRUPTED, UNSUPPORTED, MALFORMED_RESPONSE -> false;
-    };
+    return error.isTransient() || error.isRefusal();
   }
 
   void requireTransient() {
@@ -297,11 +215,11 @@ public final class ConsulException extends RuntimeException {
   /// `X-Consul-Error-Kind`. Later releases may add names. It is empty if there was no response, and
   /// for Consul.
   public String errorKind() {
-    return errorKind;
+    return error.declaredKind();
   }
 
   /// The HTTP status of the error response; 0 if there was none.
   public int status() {
-    return status;
+    return Math.max(0, error.status());
   }
 }

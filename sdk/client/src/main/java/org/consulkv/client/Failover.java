@@ -2,38 +2,25 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RetryBudget;
+import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.retry.Retries.Alternative;
+import org.consulkv.protocol.retry.Retries.Next;
 
 /// Selects the agent for a call: the same one until it fails, and then the next in the list.
-///
-/// A call is repeated in two cases:
-///
-/// - An agent has refused it because of load. The call waits for `Retry-After` and a random time,
-///   and asks the same agent again, because all agents use the same servers.
-/// - An agent has failed, and the call has had no effect or is a read. It goes to the next agent.
-///
-/// Both take a retry from the client's [RetryBudget], and wait while that is empty. Three retries
-/// are free: those of [vital][#vital] calls, one after an agent that could not be reached, and one
-/// to an agent whose last call has not failed. So any number of calls can leave a dead agent.
+/// [Retries.Call] decides whether a call is repeated.
 ///
 /// Threading: thread-safe; of several calls that see one failure, only the first moves on.
 final class Failover {
-  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
-
-  /// The least time in which a further request is worth sending.
-  private static final Duration MIN_ATTEMPT = Duration.ofMillis(200);
-
   private final List<String> addresses;
   private final ClientClock clock;
   private final RetryBudget budget;
@@ -72,18 +59,6 @@ final class Failover {
     return new Failover(this, addresses, current, true);
   }
 
-  /// Takes a retry from the budget, unless calls are vital. Returns false if there is none.
-  boolean tryTakeRetry() {
-    return isVital || budget.tryTake();
-  }
-
-  /// Returns a retry of [#tryTakeRetry] that has succeeded.
-  void refundRetry() {
-    if (!isVital) {
-      budget.refund();
-    }
-  }
-
   RetryBudget budget() {
     return isVital ? RetryBudget.UNLIMITED : budget;
   }
@@ -109,95 +84,41 @@ final class Failover {
     long startNanos = System.nanoTime();
     int first = current.get();
     List<ConsulException> failures = new ArrayList<>();
-    Duration refusalEnd = null; // counted from the start
-    Permit permit = Permit.FREE;
-    budget.countCall();
+    var retries = new Retries.Call(clock, budget, limit, refusalLimit);
+    if (isVital) {
+      retries.markVital();
+    }
     for (int tries = 0; ; tries++) {
       Attempt attempt = new Attempt(first, failures.size(), tries == 0, limit, startNanos);
       try {
         T result = action.apply(attempt);
         failing.remove(attempt.address());
-        if (permit == Permit.PAID) {
-          refundRetry();
-        }
+        retries.succeeded();
         return result;
       } catch (ConsulException e) {
-        if (e.isThrottled()) {
-          if (refusalEnd == null) {
-            refusalEnd = refusalLimit.plusNanos(System.nanoTime() - startNanos);
-          }
-          Duration end = Collections.min(List.of(limit, refusalEnd));
-          Duration pause = Backoff.jittered(MIN_PAUSE, e);
-          permit = awaitPermit(() -> false, pause, e, Agents.rest(end, startNanos));
-          if (permit != Permit.NONE) {
-            continue;
-          }
-        }
         attempt.failed(e);
-        if (!isFaultOfAgent(e)
-            || (attempt.writing && e.kind() != Kind.UNREACHABLE && !e.isDeclaredHarmless())) {
+        ClientError error = e.toClientError();
+        Next next = await(retries, attempt, error);
+        if (next == Next.NEXT_AGENT) {
+          failures.add(e);
+        } else if (next == Next.GIVE_UP) {
+          if (error.isFaultOfAgent() && !(attempt.writing && e.mayHaveApplied())) {
+            failures.add(e);
+            throw summarize(failures);
+          }
           failures.forEach(e::addSuppressed);
           throw e;
         }
-        failures.add(e);
-        permit = permitForNextAgent(attempt, e);
-        if (permit == Permit.NONE) {
-          throw summarize(failures);
-        }
       }
     }
   }
 
-  /// Whether a call may be repeated, and whether the budget has paid for that.
-  private enum Permit {
-    NONE,
-    FREE,
-    PAID
-  }
-
-  private Permit permitForNextAgent(Attempt failed, ConsulException error) {
-    if (failed.isLast() || failed.remaining().isNegative()) {
-      return Permit.NONE;
-    }
-    String next = addresses.get((failed.agent + 1) % addresses.size());
-    return awaitPermit(
-        () -> error.kind() == Kind.UNREACHABLE || !failing.contains(next),
-        Duration.ZERO,
-        error,
-        failed.remaining());
-  }
-
-  /// Pauses, and then again while the budget is empty. Returns `NONE` as soon as the time does not
-  /// suffice for a pause and another request.
-  private Permit awaitPermit(
-      BooleanSupplier isFree, Duration firstPause, ConsulException error, Duration limit) {
-    long startNanos = System.nanoTime();
-    for (Duration pause = firstPause; ; pause = Backoff.jittered(MIN_PAUSE, error)) {
-      if (!pause.isZero() && !paused(pause, Agents.rest(limit, startNanos))) {
-        return Permit.NONE;
-      } else if (isFree.getAsBoolean()) {
-        return Permit.FREE;
-      } else if (tryTakeRetry()) {
-        return Permit.PAID;
-      }
-    }
-  }
-
-  private boolean paused(Duration pause, Duration remaining) {
+  private static Next await(Retries.Call retries, Attempt failed, ClientError error) {
     try {
-      return pause.plus(MIN_ATTEMPT).compareTo(remaining) <= 0
-          && !clock.await(new CompletableFuture<>(), pause);
+      return retries.await(error, failed.writing, failed::alternative, () -> {});
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the pause before a retry", e);
     }
-  }
-
-  private static boolean isFaultOfAgent(ConsulException error) {
-    return switch (error.kind()) {
-      case UNREACHABLE, TIMEOUT, CONNECTION_LOST, UNSUPPORTED -> true;
-      case SERVER_ERROR -> !error.isRefusedEverywhere() && !error.isOverload();
-      case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE, NO_INSTANCE -> false;
-    };
   }
 
   /// Prefers the error of an agent that was reached, because `UNREACHABLE` means that none was.
@@ -260,10 +181,18 @@ final class Failover {
 
     /// Directs later calls to the next agent if this one has caused the error.
     void failed(ConsulException error) {
-      if (isFaultOfAgent(error)) {
+      if (error.toClientError().isFaultOfAgent()) {
         failing.add(address());
         current.compareAndSet(agent, (agent + 1) % addresses.size());
       }
+    }
+
+    private Alternative alternative() {
+      if (isLast()) {
+        return Alternative.NONE;
+      }
+      String next = addresses.get((agent + 1) % addresses.size());
+      return failing.contains(next) ? Alternative.FAILING : Alternative.WORKING;
     }
 
     private boolean isLast() {

@@ -121,9 +121,7 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
   @Override
   public ClientError unexpected(Response response, ClientError error) {
     String call = response.request().method() + " " + response.request().path();
-    return error.causedBy(
-        new ConsulException(
-            error.status(), call, error.reason(), response.header("X-Consul-Error-Kind")));
+    return error.causedBy(new ConsulException(call, error));
   }
 
   @Override

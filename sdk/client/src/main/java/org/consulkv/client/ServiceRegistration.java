@@ -124,7 +124,7 @@ final class ServiceRegistration implements Registration {
       report(healthy);
       skipsHeartbeat = true;
     } catch (ConsulException e) {
-      if (!e.isTransient() || e.isRefusedEverywhere()) {
+      if (!e.isTransient() || e.toClientError().isRefusedEverywhere()) {
         deregister(agents.timeout());
         throw e;
       }

@@ -15,7 +15,6 @@ import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// The transport of the command line, on plain sockets: they start faster than the client of the
@@ -247,7 +246,7 @@ public final class Client implements Transport {
     ///
     /// @param notices receives one line, before the first wait
     public void waitOutRefusals(OutputStream notices) {
-      waitOutRefusals(new Refusals(notices, RetryDelay.REAL, System::nanoTime));
+      waitOutRefusals(new Refusals(notices, SystemClock.INSTANCE));
     }
 
     void waitOutRefusals(Refusals waiting) {

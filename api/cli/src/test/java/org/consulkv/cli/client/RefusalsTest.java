@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.http.SystemClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,14 +27,20 @@ class RefusalsTest {
   private long nanos;
 
   RefusalsTest() {
-    RetryDelay delay =
-        pause -> {
-          pauses.add(pause);
-          nanos += pause.toNanos();
+    var clock =
+        new SystemClock() {
+          @Override
+          public long nanos() {
+            return nanos;
+          }
+
+          @Override
+          public void pause(Duration time) {
+            pauses.add(time);
+            nanos += time.toNanos();
+          }
         };
-    client
-        .usage()
-        .waitOutRefusals(new Refusals(OutputStream.nullOutputStream(), delay, () -> nanos));
+    client.usage().waitOutRefusals(new Refusals(OutputStream.nullOutputStream(), clock));
   }
 
   @AfterEach

@@ -1,6 +1,7 @@
 package org.consulkv.protocol.http;
 
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A request that failed or was answered with an unexpected status. The message names the request
@@ -13,6 +14,11 @@ public final class ClientError extends RuntimeException {
   private final int status;
   private final FailureKind kind;
   private final NetworkFault fault;
+
+  /// The headers `X-Consul-Error-Kind` and `X-Consul-Error-Effect`; empty if they were missing.
+  private final String declaredKind;
+
+  private final String effect;
 
   public ClientError(String message) {
     this(message, OTHER_FAILURE);
@@ -36,7 +42,7 @@ public final class ClientError extends RuntimeException {
       NetworkFault fault,
       String reason,
       Duration retryAfter) {
-    this(message, status, kind, fault, reason, retryAfter, null);
+    this(message, status, kind, fault, reason, retryAfter, "", "", null);
   }
 
   private ClientError(
@@ -46,6 +52,8 @@ public final class ClientError extends RuntimeException {
       NetworkFault fault,
       String reason,
       Duration retryAfter,
+      String declaredKind,
+      String effect,
       @Nullable RuntimeException cause) {
     super(message, cause, false, false);
     this.retryAfter = retryAfter;
@@ -53,11 +61,35 @@ public final class ClientError extends RuntimeException {
     this.status = status;
     this.kind = kind;
     this.fault = fault;
+    this.declaredKind = declaredKind;
+    this.effect = effect;
+  }
+
+  /// Classifies an error response.
+  ///
+  /// @param path that of the request
+  /// @param header returns the value of a header of the response; empty if it is missing
+  public static ClientError ofResponse(
+      String path, int status, UnaryOperator<String> header, String body) {
+    String kind = header.apply(FailureKind.HEADER);
+    return new ClientError(
+        "Unexpected response code: " + status + " (" + body + ")",
+        status,
+        kind.isEmpty()
+            ? ErrorsWithoutKind.kind(status, body.strip())
+            : FailureKind.of(status, kind),
+        kind.isEmpty() ? ErrorsWithoutKind.fault(body) : NetworkFault.OTHER,
+        body,
+        RetryAfter.of(path, status, header),
+        kind,
+        header.apply("X-Consul-Error-Effect"),
+        null);
   }
 
   /// Returns the same error, with that of the transport as its cause.
   public ClientError causedBy(RuntimeException failure) {
-    return new ClientError(text(), status, kind, fault, reason, retryAfter, failure);
+    return new ClientError(
+        text(), status, kind, fault, reason, retryAfter, declaredKind, effect, failure);
   }
 
   /// The body of the response or the error of the network, without the request. Only for display.
@@ -92,10 +124,47 @@ public final class ClientError extends RuntimeException {
   /// includes a rejection with status 500, whose cause may be a node or a check that is about to
   /// appear.
   public boolean isTransient() {
+    return kind == FailureKind.UNVERIFIED_TOKEN
+        || status == RequestFailure.NO_RESPONSE
+        || (status >= 500 && !isRefusal() && !isMistake());
+  }
+
+  /// Whether the agent has refused the request for what it asks, so that any other would too. A
+  /// guess from an unknown text does not count, because a proxy may have sent it.
+  public boolean isRefusedEverywhere() {
+    return isMistake() || (kind == FailureKind.REFUSED && !declaredKind.isEmpty());
+  }
+
+  /// The API has status 500 for some mistakes of the caller.
+  private boolean isMistake() {
     return switch (kind) {
-      case BAD_REQUEST, FORBIDDEN, UNKNOWN_TOKEN, DISABLED, EXCLUDED -> false;
-      default -> status == RequestFailure.NO_RESPONSE || (status >= 500 && !isRefusal());
+      case BAD_REQUEST, FORBIDDEN, UNKNOWN_TOKEN, DISABLED, EXCLUDED -> true;
+      default -> false;
     };
+  }
+
+  /// Whether another agent may do better: this one has failed, or lacks a feature.
+  public boolean isFaultOfAgent() {
+    return status > 0
+        ? status >= 500 && !isRefusal() && !isRefusedEverywhere()
+        : status == RequestFailure.NO_RESPONSE || fault.isTls() || kind == FailureKind.EXCLUDED;
+  }
+
+  /// Whether the limit of connections from one address has refused the request.
+  public boolean isConnectionLimit() {
+    return declaredKind.isEmpty()
+        ? ErrorsWithoutKind.isConnectionLimit(status, reason)
+        : declaredKind.equals("too-many-connections");
+  }
+
+  /// The header `X-Consul-Error-Kind`; empty if it was missing.
+  public String declaredKind() {
+    return declaredKind;
+  }
+
+  /// The header `X-Consul-Error-Effect`, such as `none` or `unknown`; empty if it was missing.
+  public String effect() {
+    return effect;
   }
 
   /// The message, which is never null.

@@ -3,7 +3,7 @@ package org.consulkv.protocol.http;
 import java.util.stream.Stream;
 
 /// Guesses the cause of an error response that lacks the header `X-Consul-Error-Kind`: one of
-/// Consul or of a proxy. No other class of the command line knows such texts.
+/// Consul or of a proxy. No other class of a client knows such texts.
 final class ErrorsWithoutKind {
   private ErrorsWithoutKind() {}
 
@@ -12,6 +12,10 @@ final class ErrorsWithoutKind {
     return text.matches("(?is).*(tls|x509|certificate|handshake).*")
         ? NetworkFault.TLS
         : NetworkFault.OTHER;
+  }
+
+  static boolean isConnectionLimit(int status, String text) {
+    return status == 429 && says(text, "concurrent connections");
   }
 
   static FailureKind kind(int status, String text) {
@@ -27,6 +31,8 @@ final class ErrorsWithoutKind {
       return FailureKind.TLS_REQUIRED;
     } else if (says(text, "unknown field \"")) {
       return FailureKind.UNKNOWN_FIELD;
+    } else if (status == 500 && says(text, "Session TTL '")) {
+      return FailureKind.BAD_REQUEST;
     } else if (says(text, "No cluster leader")) {
       return FailureKind.NO_LEADER;
     } else if (says(text, "No known Consul servers", "No path to datacenter")) {

@@ -233,18 +233,7 @@ public final class Response implements AutoCloseable {
 
   /// Returns the error for an unexpected status, with the body as the reason.
   public ClientError unexpected() {
-    String reason = text();
-    String kind = header(FailureKind.HEADER);
-    var error =
-        new ClientError(
-            "Unexpected response code: " + status + " (" + reason + ")",
-            status,
-            kind.isEmpty()
-                ? ErrorsWithoutKind.kind(status, reason.strip())
-                : FailureKind.of(status, kind),
-            kind.isEmpty() ? ErrorsWithoutKind.fault(reason) : NetworkFault.OTHER,
-            reason,
-            RetryAfter.of(this));
+    var error = ClientError.ofResponse(request.path(), status, this::header, text());
     return request.transport().unexpected(this, error);
   }
 

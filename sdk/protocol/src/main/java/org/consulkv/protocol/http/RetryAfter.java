@@ -6,6 +6,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.function.UnaryOperator;
 
 /// Recognizes the refusals of a rate limit or an overload, and reads the pause that they ask for.
 public final class RetryAfter {
@@ -21,15 +22,15 @@ public final class RetryAfter {
   private RetryAfter() {}
 
   /// Returns the least pause after a refusal, and zero for any other response.
-  public static Duration of(Response response) {
-    if (response.status() != 429 && response.status() != 503) {
+  public static Duration of(String path, int status, UnaryOperator<String> headers) {
+    if (status != 429 && status != 503) {
       return Duration.ZERO;
     }
-    String header = response.header("Retry-After");
+    String header = headers.apply("Retry-After");
     boolean isRefusal =
-        response.status() == 429
-            ? !header.isEmpty() || !response.request().path().matches(HEALTH)
-            : !header.isEmpty() && response.header(FailureKind.HEADER).equals("overloaded");
+        status == 429
+            ? !header.isEmpty() || !path.matches(HEALTH)
+            : !header.isEmpty() && headers.apply(FailureKind.HEADER).equals("overloaded");
     return isRefusal ? parse(header) : Duration.ZERO;
   }
 

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.RetryBudget;
 import org.consulkv.protocol.http.Transport;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether and when a failed request is repeated, for all our clients.
 ///
+/// - A transport asks a [Call] after each failed attempt.
 /// - [#during] repeats an action for a limited time.
 /// - An endless loop pauses for [#pauseAfter], or for the growing pauses of a [Backoff].
 public final class Retries {
@@ -70,6 +73,150 @@ public final class Retries {
 
   private static Duration min(Duration one, Duration other) {
     return one.compareTo(other) <= 0 ? one : other;
+  }
+
+  /// What a transport does after a failed attempt.
+  public enum Next {
+    SAME_AGENT,
+    NEXT_AGENT,
+    /// Wait, and then ask again.
+    PAUSE,
+    GIVE_UP
+  }
+
+  /// @param pause zero unless the decision is [Next#PAUSE]
+  public record Step(Next next, Duration pause) {
+    private Step(Next next) {
+      this(next, Duration.ZERO);
+    }
+  }
+
+  /// What is known about the agent that a call would try next.
+  public enum Alternative {
+    NONE,
+    /// Its last call has failed.
+    FAILING,
+    WORKING
+  }
+
+  /// The retries of one call. It is repeated in two cases:
+  ///
+  /// - An agent has refused it because of load. The call waits for `Retry-After` and a random time,
+  ///   and asks the same agent again, because all agents use the same servers.
+  /// - An agent has failed, and the call has had no effect or is a read. It goes to the next agent.
+  ///
+  /// Both take a retry from the client's [RetryBudget], and wait while that is empty. Three retries
+  /// are free: those of [vital][#markVital] calls, one after an agent that could not be reached,
+  /// and one to a working agent. So any number of calls can leave a dead agent.
+  ///
+  /// Threading: confined to the thread of the call.
+  public static final class Call {
+    private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+
+    /// The least time in which a further request is worth sending.
+    private static final Duration MIN_ATTEMPT = Duration.ofMillis(200);
+
+    private enum State {
+      /// An attempt that the budget has not paid for is under way.
+      FREE,
+      PAID,
+      PAUSED
+    }
+
+    private final ClientClock clock;
+    private final long startNanos;
+    private final Duration limit;
+    private final Duration refusalLimit;
+    private RetryBudget budget;
+    private State state = State.FREE;
+
+    /// Counted from the start; null before the first refusal.
+    private @Nullable Duration refusalEnd;
+
+    /// @param limit for the whole call
+    /// @param refusalLimit for how long to wait out refusals, from the first one
+    public Call(ClientClock clock, RetryBudget budget, Duration limit, Duration refusalLimit) {
+      this.clock = clock;
+      this.budget = budget;
+      this.limit = limit;
+      this.refusalLimit = refusalLimit;
+      startNanos = clock.nanos();
+      budget.countCall();
+    }
+
+    /// Starts a call whose attempts have their own timeouts. The last one may begin at the limit.
+    public static Call waitingAtMost(ClientClock clock, RetryBudget budget, Duration limit) {
+      return new Call(clock, budget, limit.plus(MIN_ATTEMPT), limit.plus(MIN_ATTEMPT));
+    }
+
+    /// The call keeps something alive or gives it up, so it needs no budget.
+    public void markVital() {
+      budget = RetryBudget.UNLIMITED;
+    }
+
+    /// Decides after a failed attempt, and again after each pause.
+    ///
+    /// @param isWrite whether the request must not take effect twice
+    public Step step(ClientError error, boolean isWrite, Alternative other, long nowNanos) {
+      Duration elapsed = Duration.ofNanos(nowNanos - startNanos);
+      if (error.isRefusal() && !error.effect().equals("unknown")) {
+        if (refusalEnd == null) {
+          refusalEnd = min(limit, elapsed.plus(refusalLimit));
+        }
+        return state == State.PAUSED && budget.tryTake()
+            ? attempt(Next.SAME_AGENT, State.PAID)
+            : pause(error, refusalEnd.minus(elapsed));
+      }
+      boolean isUnsent = error.fault() == NetworkFault.UNREACHABLE;
+      if (!error.isFaultOfAgent()
+          || (isWrite && !isUnsent && !error.effect().equals("none"))
+          || other == Alternative.NONE
+          || elapsed.compareTo(limit) > 0) {
+        return new Step(Next.GIVE_UP);
+      } else if (isUnsent || other == Alternative.WORKING) {
+        return attempt(Next.NEXT_AGENT, State.FREE);
+      }
+      return budget.tryTake()
+          ? attempt(Next.NEXT_AGENT, State.PAID)
+          : pause(error, limit.minus(elapsed));
+    }
+
+    /// Drives [#step] through its pauses, and returns its first other decision.
+    public Next await(
+        ClientError error, boolean isWrite, Supplier<Alternative> other, Runnable beforePause)
+        throws InterruptedException {
+      while (true) {
+        Step step = step(error, isWrite, other.get(), clock.nanos());
+        if (step.next() != Next.PAUSE) {
+          return step.next();
+        }
+        beforePause.run();
+        clock.pause(step.pause());
+      }
+    }
+
+    /// Learns that the last attempt has succeeded.
+    public void succeeded() {
+      if (state == State.PAID) {
+        budget.refund();
+      }
+    }
+
+    private Step attempt(Next agent, State payment) {
+      state = payment;
+      return new Step(agent);
+    }
+
+    /// Gives up if the time does not suffice for a pause and another request.
+    private Step pause(ClientError error, Duration left) {
+      Duration longest = left.minus(MIN_ATTEMPT);
+      if (longest.compareTo(error.isRefusal() ? error.retryAfter() : MIN_PAUSE) < 0) {
+        return new Step(Next.GIVE_UP);
+      }
+      state = State.PAUSED;
+      return new Step(
+          Next.PAUSE, min(longest, jittered(MIN_PAUSE, error.retryAfter(), clock.random())));
+    }
   }
 
   /// The pauses of an endless loop, which double while it fails, and which failures to report.
