@@ -1,5 +1,6 @@
 package org.consulkv.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +13,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -206,6 +208,66 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /// Applications get it with the Java client.
+  @Test
+  void theProtocolsOfClientsDependOnlyOnTheJdk() {
+    classes()
+        .that()
+        .resideInAPackage("org.consulkv.protocol..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage("org.consulkv.protocol..", "java..", "org.jspecify.annotations")
+        .check(CLASSES);
+  }
+
+  @Test
+  void toolsDoNotDependOnTheCommandLine() {
+    Path tools = Repository.ROOT.resolve("tools");
+    noClasses()
+        .that(describe("are tools", (JavaClass type) -> file(type).startsWith(tools)))
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.consulkv.cli..")
+        .check(CLASSES);
+  }
+
+  /// Options of commands have such names too, followed by a placeholder in upper case.
+  @Test
+  void onlyBlockingQueryNamesTheParametersOfABlockingQuery() throws IOException {
+    Pattern parameter =
+        Pattern.compile(
+            "\"(index|hash|wait)\"(?!,\\s+\"[A-Z]+\")|[\"?&](index|hash|wait)=(?![A-Z])");
+    List<String> users = new ArrayList<>();
+    for (Path file : Repository.sources()) {
+      if (isOfClient(file)
+          && file.toString().contains("/src/main/")
+          && parameter.matcher(Files.readString(file).replaceAll("(?m)^ *//.*", "")).find()) {
+        users.add(file.getFileName().toString());
+      }
+    }
+    assertThat(users).containsExactly("BlockingQuery.java");
+  }
+
+  /// A decision about a retry needs the budget, `Retry-After` or jitter. The exceptions choose an
+  /// instance or a port, or use only the public API of the Java client.
+  @Test
+  void onlyRetriesDecidesWhenClientsRepeatARequest() {
+    String deciding =
+        "org\\.consulkv\\.protocol\\.http\\.(RetryBudget\\.(tryTake|refund)|ClientError\\.retryAfter)\\(.*";
+    onlyUsedBy(deciding, "protocol\\.retry\\.Retries");
+    noClasses()
+        .that(describe("are clients", (JavaClass type) -> isOfClient(file(type))))
+        .and()
+        .haveNameNotMatching(
+            "org\\.consulkv\\.(protocol\\.(retry\\.Retries|http\\.SystemClock)|client\\.LoadBalancer"
+                + "|embedded\\.LoopbackPorts|grpc\\.ConsulNameResolver)(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            targetMatches(
+                "java\\.util\\.(Random|concurrent\\.ThreadLocalRandom)\\..*|.*\\.(Math|ClientClock)\\.random\\(\\)"))
+        .check(CLASSES);
+  }
+
   @Test
   void theRuntimeUsesNoLibraries() {
     noClasses()
@@ -279,16 +341,31 @@ class ArchitectureTest {
   /// @param members a pattern for qualified names of fields, and of methods with their parameters
   /// @param users a pattern for names of classes, without `org.consulkv.`
   private static void onlyUsedBy(String members, String users) {
-    Pattern pattern = Pattern.compile(members);
     noClasses()
         .that()
         .haveNameNotMatching("org\\.consulkv\\.(" + users + ")(\\$.*)?")
         .should()
-        .accessTargetWhere(
-            DescribedPredicate.<JavaAccess<?>>describe(
-                "the target matches " + members,
-                access -> pattern.matcher(access.getTarget().getFullName()).matches()))
+        .accessTargetWhere(targetMatches(members))
         .check(CLASSES);
+  }
+
+  private static DescribedPredicate<JavaAccess<?>> targetMatches(String members) {
+    Pattern pattern = Pattern.compile(members);
+    return describe(
+        "the target matches " + members,
+        access -> pattern.matcher(access.getTarget().getFullName()).matches());
+  }
+
+  private static Path file(JavaClass type) {
+    return Path.of(type.getSource().orElseThrow().getUri());
+  }
+
+  /// @param file a source or a class
+  private static boolean isOfClient(Path file) {
+    return Repository.ROOT
+        .relativize(file)
+        .toString()
+        .matches("(sdk|tools|api/cli|extensions/.*/cli)/.*");
   }
 
   private static void onlyIn(String library, String... users) {
