@@ -3,7 +3,6 @@ package org.consulkv.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +63,7 @@ public final class DemoCluster {
   }
 
   private boolean haveLoadedSettings() {
-    return InstanceList.read(agent, "web", 0, Duration.ZERO).instances().stream()
+    return InstanceList.read(agent, "web").instances().stream()
         .map(Instance::publication)
         .allMatch(published -> published != null && !published.loaded().version().isEmpty());
   }
@@ -186,7 +185,8 @@ public final class DemoCluster {
   }
 
   private String effectOnWrites(Traffic.Fault fault) throws InterruptedException {
-    Traffic writes = Traffic.measure(n -> put(agent.put("/v1/kv/demo/writes"), "" + n), fault);
+    Traffic writes =
+        Traffic.measure(agent.clock(), n -> put(agent.put("/v1/kv/demo/writes"), "" + n), fault);
     if (!writes.hasRecovered()) {
       return "Writes fail: " + writes.lastError();
     }
@@ -203,7 +203,7 @@ public final class DemoCluster {
           }
           clientOf(ports.get(n % ports.size())).get("/").sendOk().close();
         };
-    Traffic calls = Traffic.measure(call, fault);
+    Traffic calls = Traffic.measure(agent.clock(), call, fault);
     if (!calls.hasRecovered()) {
       return "Calls to web fail: " + calls.lastError();
     }

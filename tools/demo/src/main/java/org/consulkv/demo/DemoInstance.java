@@ -10,7 +10,6 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.retry.RetryDelay;
 import org.consulkv.supervisor.Placement;
 import org.consulkv.supervisor.Presence;
 import org.consulkv.supervisor.ServiceRegistration;
@@ -57,7 +56,7 @@ public record DemoInstance(String id, int port) {
       following.interrupt();
       presence.stop();
       registration.deregister(presence::close);
-      RetryDelay.REAL.pause(DRAIN);
+      client.clock().pause(DRAIN);
     }
   }
 

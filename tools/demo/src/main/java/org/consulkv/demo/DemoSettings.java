@@ -10,7 +10,7 @@ import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.consulkv.rollout.Turn;
@@ -105,7 +105,7 @@ final class DemoSettings {
         return;
       } catch (ClientError e) {
         output.error("Failed to publish the version of the settings, will retry: " + e.text());
-        RetryDelay.REAL.beforeRetry(RETRY, e);
+        client.clock().pause(Retries.pauseAfter(client.clock(), RETRY, e));
       }
     }
   }

@@ -17,6 +17,7 @@ import org.consulkv.demo.Topology.Node;
 import org.consulkv.demo.Topology.Role;
 import org.consulkv.process.ChildProcess;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 
 /// Owns the processes of the demo, and the temporary directory with their data and logs.
@@ -29,6 +30,7 @@ public final class Supervisor implements AutoCloseable {
 
   private static final int LOG_LINES = 10;
 
+  private final ClientClock clock;
   private final Path launcher;
   private final Map<String, String> environment;
   private final Path directory;
@@ -36,8 +38,10 @@ public final class Supervisor implements AutoCloseable {
   private final Map<Node, ChildProcess> processes = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  public Supervisor(Topology topology, Path launcher, Map<String, String> environment)
+  public Supervisor(
+      Topology topology, Path launcher, Map<String, String> environment, ClientClock clock)
       throws IOException {
+    this.clock = clock;
     this.launcher = launcher.toAbsolutePath();
     this.environment = new HashMap<>(environment);
     // The address, token and certificates of the user's own cluster must not reach the demo.
@@ -101,9 +105,9 @@ public final class Supervisor implements AutoCloseable {
   /// @throws CommandError after such an exit, with the end of the log; or after the time limit
   void await(String what, List<Node> needed, BooleanSupplier condition)
       throws InterruptedException {
-    long startNanos = System.nanoTime();
+    long startNanos = clock.nanos();
     String reason = "";
-    while (System.nanoTime() - startNanos < LIMIT.toNanos()) {
+    while (clock.nanos() - startNanos < LIMIT.toNanos()) {
       try {
         if (condition.getAsBoolean()) {
           return;
@@ -117,7 +121,7 @@ public final class Supervisor implements AutoCloseable {
           throw new CommandError("Error: " + node.name() + " has exited:\n" + endOfLog(node));
         }
       }
-      Traffic.pause();
+      clock.pause(Traffic.PAUSE);
     }
     throw new CommandError(
         "Error: timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + reason);

@@ -3,8 +3,8 @@ package org.consulkv.demo;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.retry.RetryDelay;
 
 /// Sends one request after the other, as an application would, and records how a fault affects
 /// them. It repeats no request.
@@ -20,11 +20,12 @@ final class Traffic {
   /// The time after which a request fails, and for which a recovery is awaited.
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration PAUSE = Duration.ofMillis(10);
+  static final Duration PAUSE = Duration.ofMillis(10);
 
   /// The successes in a row, after the fault, that count as a recovery.
   private static final int STEADY = 50;
 
+  private final ClientClock clock;
   private final IntConsumer request;
   private final CompletableFuture<Long> causedNanos = new CompletableFuture<>();
   private final CompletableFuture<Long> startedNanos = new CompletableFuture<>();
@@ -35,41 +36,39 @@ final class Traffic {
   private long lastFailureNanos;
   private String lastError = "";
 
-  private Traffic(IntConsumer request) {
+  private Traffic(ClientClock clock, IntConsumer request) {
+    this.clock = clock;
     this.request = request;
   }
 
   /// Sends requests from just before a fault until they succeed steadily, or [#TIMEOUT] after it.
   ///
   /// @param request gets a serial number, and throws a [ClientError] if it fails
-  static Traffic measure(IntConsumer request, Fault fault) throws InterruptedException {
-    var traffic = new Traffic(request);
-    Thread sender = Thread.ofPlatform().name("traffic").daemon().start(traffic::send);
+  static Traffic measure(ClientClock clock, IntConsumer request, Fault fault)
+      throws InterruptedException {
+    var traffic = new Traffic(clock, request);
+    Thread sender = clock.start("traffic", traffic::send);
     try {
       long _ = traffic.startedNanos.join();
       fault.cause();
     } finally {
-      traffic.causedNanos.complete(System.nanoTime());
+      traffic.causedNanos.complete(clock.nanos());
     }
     sender.join();
     return traffic;
   }
 
-  static void pause() throws InterruptedException {
-    RetryDelay.REAL.pause(PAUSE);
-  }
-
   private void send() {
     try {
       boolean _ = succeeds(); // not counted, because the first request loads classes
-      startedNanos.complete(System.nanoTime());
+      startedNanos.complete(clock.nanos());
       long lastSuccessNanos = startedNanos.join();
       while (!causedNanos.isDone()
-          || (inARow < STEADY && System.nanoTime() - causedNanos.join() < TIMEOUT.toNanos())) {
-        pause();
+          || (inARow < STEADY && clock.nanos() - causedNanos.join() < TIMEOUT.toNanos())) {
+        clock.pause(PAUSE);
         boolean afterFault = causedNanos.isDone();
         boolean succeeded = succeeds();
-        long nowNanos = System.nanoTime();
+        long nowNanos = clock.nanos();
         sent++;
         if (succeeded) {
           inARow += afterFault ? 1 : 0;
@@ -84,7 +83,7 @@ final class Traffic {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      startedNanos.complete(System.nanoTime());
+      startedNanos.complete(clock.nanos());
     }
   }
 

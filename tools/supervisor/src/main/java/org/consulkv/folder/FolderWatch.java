@@ -11,15 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.base.text.GoDuration;
 import org.consulkv.directory.Exclusions;
 import org.consulkv.directory.RelativeNames;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.rollout.Revision;
 import org.jspecify.annotations.Nullable;
 
@@ -51,16 +50,19 @@ public final class FolderWatch {
   private final String prefix;
   private final Exclusions exclusions;
   private final Consumer<String> notices;
+  private final QueryCursor cursor = new QueryCursor();
   private @Nullable Revision last;
   private Map<String, Long> modifyIndexes = Map.of();
-  private String cursor = "";
   private String problem = "";
+
+  /// Whether the last request has got the whole folder, so that the next one waits for a change.
+  private boolean isReadable;
 
   /// @param prefix from [#folder]
   /// @param notices gets a line when a problem begins, changes or ends
   public FolderWatch(
       Transport client, String prefix, Exclusions exclusions, Consumer<String> notices) {
-    this.client = client;
+    this.client = client.withTimeout(TIMEOUT);
     this.prefix = prefix;
     this.exclusions = exclusions;
     this.notices = notices;
@@ -97,10 +99,10 @@ public final class FolderWatch {
           throw new InterruptedException();
         }
         report(e.text());
-        RetryDelay.REAL.beforeRetry(RETRY, e);
+        client.clock().pause(Retries.pauseAfter(client.clock(), RETRY, e));
       } catch (CommandError e) {
         report(String.valueOf(e.getMessage()));
-        RetryDelay.REAL.pause(cursor.isEmpty() ? RETRY : Duration.ZERO);
+        client.clock().pause(isReadable ? Duration.ZERO : RETRY);
       }
     }
   }
@@ -119,19 +121,18 @@ public final class FolderWatch {
   ///
   /// @throws ClientError if the request fails
   /// @throws CommandError if the folder is empty, too large, or partly hidden
-  public Keys read() {
-    String after = cursor;
-    cursor = "";
-    Transport limited = client.withTimeout(after.isEmpty() ? TIMEOUT : WAIT.plus(TIMEOUT));
-    Request request = SyncedPrefix.request(limited, prefix);
-    request.paramIfGiven("index", after);
-    request.paramIf(!after.isEmpty(), "wait", GoDuration.format(WAIT));
-    SyncedPrefix keys = SyncedPrefix.read(request, prefix);
+  public Keys read() throws InterruptedException {
+    if (!isReadable) {
+      cursor.reset();
+    }
+    isReadable = false;
+    SyncedPrefix keys =
+        SyncedPrefix.read(cursor.send(SyncedPrefix.request(client, prefix), WAIT), prefix);
     if (keys.filtered()) {
       throw new CommandError("The token may not read all keys under \"" + prefix + "\"");
     }
+    isReadable = true;
     long index = Response.parseIndex(keys.index());
-    cursor = Long.toString(Math.max(1, index));
     var files = new TreeMap<>(keys.values());
     files.keySet().removeIf(name -> name.equals(URGENT) || exclusions.contains(name));
     if (files.isEmpty()) {
@@ -144,6 +145,7 @@ public final class FolderWatch {
     if (last == null
         || !last.version().equals(version)
         || !modifyIndexes.equals(keys.modifyIndexes())) {
+      cursor.resultChanged();
       last = new Revision(version, index);
       modifyIndexes = keys.modifyIndexes();
     }

@@ -40,7 +40,7 @@ public record SyncedPrefix(
   private static final int TOO_LARGE = 413;
 
   public static SyncedPrefix read(Transport client, String prefix) {
-    return read(request(client, prefix), prefix);
+    return read(request(client, prefix).send(), prefix);
   }
 
   public static Request request(Transport client, String prefix) {
@@ -48,8 +48,8 @@ public record SyncedPrefix(
   }
 
   /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
-  static SyncedPrefix read(Request request, String prefix) {
-    try (Response response = KvPair.orExplained(request.send())) {
+  static SyncedPrefix read(Response sent, String prefix) {
+    try (Response response = KvPair.orExplained(sent)) {
       String index = response.header("X-Consul-Index");
       if (index.isEmpty()) {
         throw new ClientError("the list of keys has no X-Consul-Index");

@@ -12,7 +12,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
 
 /// Keeps a directory current with a folder of keys, for `consul kv sync -to-files -watch`.
 ///
@@ -49,7 +48,7 @@ public final class WatchedFiles {
       announcesWait = directory.current().isEmpty();
       while (true) {
         followUntilDiskFails(directory, path);
-        RetryDelay.REAL.pause(RETRY);
+        client.clock().pause(RETRY);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -14,9 +14,10 @@ import org.consulkv.process.CommandError;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.rollout.Bake;
 import org.jspecify.annotations.Nullable;
 
@@ -230,7 +231,8 @@ public final class Guard {
 
   /// Repeats an attempt through an outage, and while it returns empty.
   private <T> T persistently(Supplier<Optional<T>> attempt) throws InterruptedException {
-    long startNanos = System.nanoTime();
+    ClientClock clock = client.clock();
+    long startNanos = clock.nanos();
     boolean hasWarned = false;
     while (true) {
       ClientError error = new ClientError("other keys of the folder keep changing");
@@ -249,10 +251,10 @@ public final class Guard {
         }
         error = e;
       }
-      if (GuardedServices.since(startNanos).compareTo(GuardedServices.OUTAGE_TIMEOUT) >= 0) {
+      if (clock.since(startNanos).compareTo(GuardedServices.OUTAGE_TIMEOUT) >= 0) {
         throw error;
       }
-      RetryDelay.REAL.beforeRetry(RETRY, error);
+      clock.pause(Retries.pauseAfter(clock, RETRY, error));
     }
   }
 }

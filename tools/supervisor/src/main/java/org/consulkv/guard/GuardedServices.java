@@ -14,9 +14,11 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.rollout.Bake;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.InstanceList;
@@ -45,6 +47,7 @@ public final class GuardedServices {
   private static final Duration RECOVERY = Duration.ofSeconds(20);
 
   private final Transport client;
+  private final ClientClock clock;
   private final Duration time;
   private final Output output;
   private final Map<String, List<Instance>> before = new LinkedHashMap<>();
@@ -54,10 +57,11 @@ public final class GuardedServices {
   /// @throws CommandError if a service could not show the effect of a write
   public GuardedServices(Transport client, List<String> names, Duration time, Output output) {
     this.client = client;
+    clock = client.clock();
     this.time = time;
     this.output = output;
     for (String name : names) {
-      InstanceList list = InstanceList.read(client, name, 0, Duration.ZERO);
+      InstanceList list = InstanceList.read(client, name);
       if (list.isFiltered()) {
         throw new CommandError(
             "Error! Nothing was written: " + hiddenInstances(name),
@@ -109,21 +113,20 @@ public final class GuardedServices {
   ///
   /// @return a line for the user about one that has not recovered; empty if all have
   Optional<String> awaitRecovery() throws InterruptedException {
-    long startNanos = System.nanoTime();
+    long startNanos = clock.nanos();
     for (Map.Entry<String, List<Instance>> service : before.entrySet()) {
       Set<String> readers = new HashSet<>();
       service.getValue().stream()
           .filter(it -> it.publication() != null && it.state() == Instance.State.PASSING)
           .forEach(it -> readers.add(it.name()));
-      long cursor = 0;
+      var cursor = new QueryCursor();
       while (!readers.isEmpty()) {
         InstanceList list;
         try {
-          list = InstanceList.read(client, service.getKey(), cursor, ROUND);
+          list = InstanceList.next(client, service.getKey(), cursor, ROUND);
         } catch (ClientError e) {
           return Optional.of("It is unknown whether the instances have recovered: " + e.text());
         }
-        cursor = list.index();
         Optional<Instance> late =
             list.instances().stream()
                 .filter(it -> readers.contains(it.name()))
@@ -132,11 +135,11 @@ public final class GuardedServices {
                 .findFirst();
         if (late.isEmpty()) {
           break;
-        } else if (since(startNanos).compareTo(RECOVERY) >= 0) {
+        } else if (clock.since(startNanos).compareTo(RECOVERY) >= 0) {
           return late.map(
               it -> Quoting.printable(it.name() + " has not recovered yet: " + it.problem()));
         }
-        RetryDelay.REAL.pause(PAUSE);
+        clock.pause(PAUSE);
       }
     }
     return Optional.empty();
@@ -162,7 +165,7 @@ public final class GuardedServices {
       if (isBaked) {
         return Optional.empty();
       }
-      RetryDelay.REAL.pause(PAUSE);
+      clock.pause(PAUSE);
     }
   }
 
@@ -172,9 +175,9 @@ public final class GuardedServices {
   private final class Service {
     private final String name;
     private final Bake bake;
-    private long cursor;
+    private final QueryCursor cursor = new QueryCursor();
     private boolean isLost;
-    private long seenNanos = System.nanoTime();
+    private long seenNanos = clock.nanos();
     private long reportedNanos;
     private String reported = "";
 
@@ -187,21 +190,20 @@ public final class GuardedServices {
     Optional<Bake.Verdict> next(Duration wait) throws InterruptedException {
       InstanceList list;
       try {
-        list = InstanceList.read(client, name, cursor, wait);
+        list = InstanceList.next(client, name, cursor, wait);
         if (list.isFiltered()) {
           throw new ClientError(hiddenInstances(name));
         }
       } catch (ClientError e) {
         lose(e);
-        RetryDelay.REAL.beforeRetry(wait, e);
+        clock.pause(Retries.pauseAfter(clock, wait, e));
         return Optional.empty();
       }
-      Duration gap = since(seenNanos);
+      Duration gap = clock.since(seenNanos);
       Duration watched = gap.compareTo(MAX_WATCHED) < 0 ? gap : MAX_WATCHED;
       Bake.Verdict verdict = bake.observe(list.instances(), isLost ? Duration.ZERO : watched);
-      seenNanos = System.nanoTime();
+      seenNanos = clock.nanos();
       isLost = false;
-      cursor = list.index();
       if (verdict instanceof Bake.Healthy healthy) {
         report(healthy);
       }
@@ -209,7 +211,7 @@ public final class GuardedServices {
     }
 
     private void lose(ClientError error) {
-      if (since(seenNanos).compareTo(OUTAGE_TIMEOUT) >= 0) {
+      if (clock.since(seenNanos).compareTo(OUTAGE_TIMEOUT) >= 0) {
         throw error;
       }
       if (!isLost) {
@@ -217,7 +219,7 @@ public final class GuardedServices {
             "Warning! Cannot watch " + name + ", so this time does not count: " + error.text());
       }
       isLost = true;
-      cursor = 0;
+      cursor.reset();
       reported = "";
     }
 
@@ -231,16 +233,12 @@ public final class GuardedServices {
               + state.instances()
               + " passing";
       String line = counts + (state.isWaiting() ? ", at least " : ", ");
-      if (!line.equals(reported) || since(reportedNanos).compareTo(REPORT_INTERVAL) >= 0) {
+      if (!line.equals(reported) || clock.since(reportedNanos).compareTo(REPORT_INTERVAL) >= 0) {
         Duration left = Duration.ofSeconds(Math.ceilDiv(state.remaining().toMillis(), 1000));
         output.log(name + ": " + line + GoDuration.format(left) + " left");
         reported = line;
-        reportedNanos = System.nanoTime();
+        reportedNanos = clock.nanos();
       }
     }
-  }
-
-  static Duration since(long startNanos) {
-    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 }

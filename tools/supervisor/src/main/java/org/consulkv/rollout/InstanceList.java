@@ -8,38 +8,50 @@ import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.watch.QueryCursor;
 
 /// The instances of a service at one index.
 ///
 /// @param isFiltered whether there are instances that the token may not read
-public record InstanceList(List<Instance> instances, long index, boolean isFiltered) {
+public record InstanceList(List<Instance> instances, boolean isFiltered) {
 
   /// The time that a request may take beyond its wait. After it, the cluster counts as lost.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Reads the list when its index is above `after`, or when the wait has ended. It asks for the
-  /// leader's list: with `discovery_max_stale`, an agent would repeat the last one during an
-  /// outage, and that time would count as baked.
+  /// Reads the list at once.
   ///
-  /// @param after 0 to read it at once
   /// @throws ClientError if the request fails
-  public static InstanceList read(Transport client, String service, long after, Duration wait) {
-    Request request =
-        client
-            .withTimeout(wait.plus(TIMEOUT))
-            .get("/v1/health/service/" + PercentEncoding.segment(service))
-            .param("leader", "");
-    request.paramIf(after > 0, "index", Long.toString(after));
-    request.paramIf(after > 0, "wait", Math.max(1, wait.toMillis()) + "ms");
-    try (Response response = request.sendOk()) {
+  public static InstanceList read(Transport client, String service) {
+    return of(request(client, service).send());
+  }
+
+  /// Reads the list when it has changed, or when the wait has ended.
+  ///
+  /// @throws ClientError if the request fails
+  public static InstanceList next(
+      Transport client, String service, QueryCursor cursor, Duration wait)
+      throws InterruptedException {
+    return of(cursor.send(request(client, service), wait));
+  }
+
+  /// Asks for the leader's list: with `discovery_max_stale`, an agent would repeat the last one
+  /// during an outage, and that time would count as baked.
+  private static Request request(Transport client, String service) {
+    return client
+        .withTimeout(TIMEOUT)
+        .get("/v1/health/service/" + PercentEncoding.segment(service))
+        .param("leader", "");
+  }
+
+  private static InstanceList of(Response response) {
+    try (response) {
+      response.expect(200);
       List<Instance> instances = new ArrayList<>();
       while (response.nextElement() instanceof JsonObject entry) {
         instances.add(Instance.of(entry));
       }
       return new InstanceList(
-          instances,
-          Response.parseIndex(response.header("X-Consul-Index")),
-          response.header("X-Consul-Results-Filtered-By-ACLs").equals("true"));
+          instances, response.header("X-Consul-Results-Filtered-By-ACLs").equals("true"));
     }
   }
 }

@@ -5,9 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.watch.QueryCursor;
 
 /// Shows a [Turn] the instances of its service whenever they change.
 public final class TurnWatch {
@@ -32,17 +34,16 @@ public final class TurnWatch {
       Turn turn, Transport client, String service, Consumer<String> reasons)
       throws InterruptedException {
     String said = "";
-    long index = 0;
+    ClientClock clock = client.clock();
+    var cursor = new QueryCursor();
     Duration wait = WAIT;
     while (true) {
       String reason;
-      ClientError error = null;
-      Duration pause = Duration.ZERO;
+      Duration pause;
       try {
-        InstanceList list = InstanceList.read(client, service, index, wait);
-        index = Math.max(1, list.index());
+        InstanceList list = InstanceList.next(client, service, cursor, wait);
         pause = PAUSE_PER_INSTANCE.multipliedBy(Math.min(list.instances().size(), MAX_PAUSES));
-        switch (decide(turn, list)) {
+        switch (decide(turn, list, clock.nanos())) {
           case Turn.Verdict verdict -> {
             return verdict;
           }
@@ -58,29 +59,25 @@ public final class TurnWatch {
           throw new InterruptedException();
         }
         turn.loseSight();
-        index = 0;
-        error = e;
+        cursor.reset();
+        pause = Retries.pauseAfter(clock, RETRY, e);
         reason = "the instances of the service cannot be read: " + e.text();
       }
       if (!reason.equals(said)) {
         said = reason;
         reasons.accept(reason);
       }
-      if (error != null) {
-        RetryDelay.REAL.beforeRetry(RETRY, error);
-      } else {
-        RetryDelay.REAL.pause(pause);
-      }
+      clock.pause(pause);
     }
   }
 
   /// With a part of the list, each instance could take itself for the canary.
-  private static Turn.Decision decide(Turn turn, InstanceList list) {
+  private static Turn.Decision decide(Turn turn, InstanceList list, long nowNanos) {
     if (list.isFiltered()) {
       turn.loseSight();
       return new Turn.Wait(
           "the token may not read all instances of the service. Give it node:read", null);
     }
-    return turn.observe(list.instances(), System.nanoTime());
+    return turn.observe(list.instances(), nowNanos);
   }
 }

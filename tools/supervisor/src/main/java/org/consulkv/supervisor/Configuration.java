@@ -11,8 +11,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.directory.AtomicDirectory;
@@ -23,6 +21,7 @@ import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
 import org.consulkv.process.Signal;
 import org.consulkv.process.SignalRelay;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.rollout.Publication;
@@ -78,12 +77,14 @@ public final class Configuration implements AutoCloseable {
   private final Restart.Timing timing;
   private final ServiceRegistration registration;
   private final Output output;
+  private final ClientClock clock;
   private final AtomicDirectory directory;
   private final FolderWatch watch;
   private final Preparation preparation;
 
-  /// Has a permit when the command's thread has something to look at.
-  private final Semaphore news = new Semaphore(0);
+  /// Completes when the command's thread has something to look at. That replaces it before it
+  /// looks.
+  private volatile CompletableFuture<Void> news = new CompletableFuture<>();
 
   private volatile FolderWatch.@Nullable Keys newest;
   private @Nullable Revision handled;
@@ -109,6 +110,7 @@ public final class Configuration implements AutoCloseable {
     this.timing = timing;
     this.registration = registration;
     this.output = output;
+    clock = client.clock();
     directory = AtomicDirectory.open(options.directory(), options.fileMode());
     watch =
         new FolderWatch(client, options.prefix(), new Exclusions(false, List.of()), output::error);
@@ -197,15 +199,15 @@ public final class Configuration implements AutoCloseable {
   @SuppressWarnings("FutureReturnValueIgnored") // the action cannot fail
   public void supervise(Program program, SignalRelay signals, CompletableFuture<Void> stopRequest)
       throws IOException, InterruptedException {
-    var restart = new Restart(registration, timing);
-    stopRequest.thenRun(news::release);
+    var restart = new Restart(registration, timing, clock);
+    stopRequest.thenRun(this::wake);
     Thread keys = Thread.ofVirtual().name("keys").start(this::followKeys);
     try {
       ChildProcess watched = null;
       while (!signals.checkForStop()) {
         if (watched == null || !watched.equals(program.child())) {
           watched = program.child();
-          watched.ended().thenRun(news::release);
+          watched.ended().thenRun(this::wake);
         }
         if (watched.ended().isDone() && fallback == null) {
           return;
@@ -213,7 +215,9 @@ public final class Configuration implements AutoCloseable {
         step(program, restart, signals);
         boolean isBusy = restart.isInProgress() || (fallback != null && readyNanos == null);
         Duration poll = isBusy && !hasReportedError ? BUSY_POLL : IDLE_POLL;
-        boolean _ = news.tryAcquire(poll.toNanos(), TimeUnit.NANOSECONDS);
+        if (clock.await(news, poll)) {
+          news = new CompletableFuture<>();
+        }
       }
     } finally {
       keys.interrupt();
@@ -221,11 +225,15 @@ public final class Configuration implements AutoCloseable {
     }
   }
 
+  private void wake() {
+    news.complete(null);
+  }
+
   private void followKeys() {
     try {
       while (true) {
         newest = watch.next();
-        news.release();
+        wake();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // the supervision has ended
@@ -279,7 +287,7 @@ public final class Configuration implements AutoCloseable {
             .name("preparation")
             .start(() -> {
               outcome.run();
-              news.release();
+              wake();
             });
     pending = new Pending(keys.revision(), thread, outcome);
   }
@@ -359,8 +367,8 @@ public final class Configuration implements AutoCloseable {
   /// Returns false if a stop of the command was requested meanwhile.
   private boolean drainAndStop(Program program, SignalRelay signals, boolean hasCallers)
       throws InterruptedException {
-    long endNanos = System.nanoTime() + (hasCallers ? timing.drain().toNanos() : 0);
-    while (System.nanoTime() - endNanos < 0 && !program.child().awaitEnd(BUSY_POLL)) {
+    long endNanos = clock.nanos() + (hasCallers ? timing.drain().toNanos() : 0);
+    while (clock.nanos() - endNanos < 0 && !clock.await(program.child().ended(), BUSY_POLL)) {
       if (signals.checkForStop()) {
         return false;
       }
@@ -382,9 +390,9 @@ public final class Configuration implements AutoCloseable {
       String reason = "the program exited with " + program.child().exitStatus();
       rollBack(fallback, reason, program, restart, signals);
     } else if (restart.listens()) {
-      readyNanos = Objects.requireNonNullElse(readyNanos, System.nanoTime());
+      readyNanos = Objects.requireNonNullElse(readyNanos, clock.nanos());
       Duration probation = Collections.max(List.of(options.bake(), MIN_PROBATION));
-      fallback = System.nanoTime() - readyNanos > probation.toNanos() ? null : fallback;
+      fallback = clock.nanos() - readyNanos > probation.toNanos() ? null : fallback;
     } else if (restart.isOverdue()) {
       String reason = "the program did not listen within " + GoDuration.format(timing.grace());
       rollBack(fallback, reason, program, restart, signals);

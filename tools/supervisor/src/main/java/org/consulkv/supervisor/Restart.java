@@ -3,6 +3,7 @@ package org.consulkv.supervisor;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.RestartReason;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance;
 import org.jspecify.annotations.Nullable;
@@ -30,17 +31,21 @@ public final class Restart {
 
   private final ServiceRegistration registration;
   private final Timing timing;
-  private long startNanos = System.nanoTime();
-  private long checkedNanos = startNanos;
+  private final ClientClock clock;
+  private long startNanos;
+  private long checkedNanos;
   private boolean listens;
   private boolean isRestarted;
   private boolean drains;
   private boolean hasPassed;
   private boolean hasLookedForLeftover;
 
-  Restart(ServiceRegistration registration, Timing timing) {
+  Restart(ServiceRegistration registration, Timing timing, ClientClock clock) {
     this.registration = registration;
     this.timing = timing;
+    this.clock = clock;
+    startNanos = clock.nanos();
+    checkedNanos = startNanos;
   }
 
   /// Takes the instance out of discovery.
@@ -56,7 +61,7 @@ public final class Restart {
 
   /// Tells that the program has just been started again.
   void started() {
-    startNanos = System.nanoTime();
+    startNanos = clock.nanos();
     listens = false;
     isRestarted = true;
   }
@@ -70,7 +75,7 @@ public final class Restart {
 
   /// Whether the time that the program has for its start is over.
   boolean isOverdue() {
-    return System.nanoTime() - startNanos > timing.grace().toNanos();
+    return clock.nanos() - startNanos > timing.grace().toNanos();
   }
 
   /// Whether the program was started again, and has not opened its port in time.
@@ -92,10 +97,10 @@ public final class Restart {
       drains |= registration.checks().stream().anyMatch(Instance::isRestart);
       hasLookedForLeftover = true;
     }
-    if (!drains || System.nanoTime() - checkedNanos < SETTLING.toNanos() || !listens()) {
+    if (!drains || clock.nanos() - checkedNanos < SETTLING.toNanos() || !listens()) {
       return;
     }
-    checkedNanos = System.nanoTime();
+    checkedNanos = clock.nanos();
     List<JsonObject> checks = registration.checks();
     boolean passes =
         checks.stream()

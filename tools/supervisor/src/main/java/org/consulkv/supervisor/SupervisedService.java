@@ -3,16 +3,16 @@ package org.consulkv.supervisor;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.process.Output;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the registration of an instance follow the life of its program: critical while that
@@ -177,30 +177,35 @@ public final class SupervisedService implements AutoCloseable {
   ///
   /// @return false if the program has ended
   private boolean await(ServicePort port, Future<?> ended, Duration grace) {
-    long startNanos = System.nanoTime();
+    ClientClock clock = client.clock();
+    long startNanos = clock.nanos();
     long renewedNanos = startNanos;
     boolean noticed = false;
     while (!ended.isDone()) {
       if (port.isOpen()) {
         return true;
       }
-      if (!noticed && System.nanoTime() - startNanos > PORT_NOTICE.toNanos()) {
+      if (!noticed && clock.nanos() - startNanos > PORT_NOTICE.toNanos()) {
         noticed = true;
         output.error(
             "The instance stays critical until the program listens on TCP port "
                 + port.number()
                 + ". If it never does, correct -port or give -await-port=false");
       }
-      if (System.nanoTime() - renewedNanos > period.toNanos()) {
-        renewedNanos = System.nanoTime();
+      if (clock.nanos() - renewedNanos > period.toNanos()) {
+        renewedNanos = clock.nanos();
         if (renewedNanos - startNanos > grace.toNanos()) {
           progress = "The program does not listen on port " + port.number();
         }
         announced = false;
       }
       ClientError error = announced ? null : announce();
-      LockSupport.parkNanos(
-          (error == null ? PORT_POLL : RetryDelay.jittered(RETRY, error.retryAfter())).toNanos());
+      try {
+        clock.pause(error == null ? PORT_POLL : Retries.pauseAfter(clock, RETRY, error));
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        break;
+      }
     }
     return false;
   }

@@ -23,6 +23,7 @@ import org.consulkv.demo.Topology;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.SystemClock;
 
 /// `consul demo`.
 ///
@@ -61,7 +62,9 @@ public final class Demo extends Command {
     Topology topology = Topology.of(offset.number());
     topology.requireFreePorts();
     try (var interrupt = InterruptHandler.watch(Duration.ofSeconds(30));
-        var supervisor = new Supervisor(topology, Path.of(LAUNCHER), terminal.environment())) {
+        var supervisor =
+            new Supervisor(
+                topology, Path.of(LAUNCHER), terminal.environment(), SystemClock.INSTANCE)) {
       interrupt.exitWith(ExitCode.OK);
       interrupt.onInterrupt(supervisor::close);
       try {

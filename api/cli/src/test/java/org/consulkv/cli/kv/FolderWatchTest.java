@@ -74,7 +74,7 @@ class FolderWatchTest {
   }
 
   private static String after(long index) {
-    return "GET /v1/kv/app/?index=" + index + "&recurse=&wait=30s";
+    return "GET /v1/kv/app/?index=" + index + "&recurse=&wait=5000ms";
   }
 
   private void answer(String request, long index, String... keys) {
