@@ -16,6 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.retry.Retries.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /// The background work of a client: [Task]s that repeat until they are closed, and jobs that end by
@@ -250,6 +252,8 @@ final class Background {
   }
 
   final class Task implements Subscription {
+    private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+
     private final String name;
     private final Thread thread;
     private final Runnable cleanup;
@@ -260,7 +264,9 @@ final class Background {
     private Task(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
       this.cleanup = cleanup;
       this.name = name;
-      thread = new Worker(name, () -> loop(step, new Backoff(maxBackoff)));
+      thread =
+          new Worker(
+              name, () -> loop(step, new Backoff(SystemClock.INSTANCE, FIRST_BACKOFF, maxBackoff)));
     }
 
     void start() {
@@ -285,7 +291,7 @@ final class Background {
           if (backoff.record(e)) {
             failed(e);
           }
-          pause(backoff.next(e));
+          pause(backoff.next(e instanceof ConsulException call ? call.toClientError() : e));
         }
       }
     }

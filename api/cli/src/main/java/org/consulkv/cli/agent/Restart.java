@@ -12,7 +12,7 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Response;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.http.SystemClock;
 
 /// `consul restart`.
 public final class Restart extends OneAgentCommand {
@@ -74,7 +74,7 @@ public final class Restart extends OneAgentCommand {
             return; // a load balancer finds only other agents
           }
         }
-        RetryDelay.REAL.pause(POLL);
+        SystemClock.INSTANCE.pause(POLL);
       }
     } catch (ClientError _) {
       return;

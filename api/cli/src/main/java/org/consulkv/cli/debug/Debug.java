@@ -20,7 +20,8 @@ import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.SystemClock;
 
 /// `consul debug`.
 public final class Debug extends OneAgentCommand {
@@ -30,7 +31,7 @@ public final class Debug extends OneAgentCommand {
   private static final List<String> TARGETS =
       List.of("agent", "host", "logs", "members", "metrics", "pprof");
 
-  private final RetryDelay pause;
+  private final ClientClock clock;
   private final Flag archive =
       flags.declare(
           "archive",
@@ -49,13 +50,13 @@ public final class Debug extends OneAgentCommand {
           "output", "PATH", "Where to write, without .tar.gz; consul-debug-TIME if omitted");
 
   public Debug() {
-    this(RetryDelay.REAL);
+    this(SystemClock.INSTANCE);
   }
 
-  /// @param pause waits between two rounds
-  Debug(RetryDelay pause) {
+  /// @param clock waits between two rounds
+  Debug(ClientClock clock) {
     super(RequestScope.AGENT, "Error querying target agent");
-    this.pause = pause;
+    this.clock = clock;
   }
 
   @Override
@@ -91,7 +92,7 @@ public final class Debug extends OneAgentCommand {
     String version =
         client.get("/v1/agent/self").sendOk().object().object("Config").text("Version");
     announce(terminal, version, archive.isOn() ? file : folder, targets);
-    var collector = new DebugCollector(client, folder, Set.copyOf(targets), pause, terminal);
+    var collector = new DebugCollector(client, folder, Set.copyOf(targets), clock, terminal);
     try (InterruptHandler interrupts = InterruptHandler.watch(TIME_TO_SAVE)) {
       Files.createDirectories(folder);
       collect(collector, version, interrupts);

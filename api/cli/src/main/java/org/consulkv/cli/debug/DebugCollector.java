@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Requests diagnostic data from an agent, and writes each response to a file.
@@ -29,7 +29,7 @@ final class DebugCollector {
   private final Client client;
   private final Path folder;
   private final Set<String> targets;
-  private final RetryDelay pause;
+  private final ClientClock clock;
   private final Terminal terminal;
   private @Nullable Thread copier;
 
@@ -37,11 +37,11 @@ final class DebugCollector {
   private boolean records = true;
 
   DebugCollector(
-      Client client, Path folder, Set<String> targets, RetryDelay pause, Terminal terminal) {
+      Client client, Path folder, Set<String> targets, ClientClock clock, Terminal terminal) {
     this.client = client;
     this.folder = folder;
     this.targets = targets;
-    this.pause = pause;
+    this.clock = clock;
     this.terminal = terminal;
   }
 
@@ -93,7 +93,7 @@ final class DebugCollector {
       metrics();
       capture("pprof", "/v1/agent/debug/threads", "threads-" + round + ".txt");
       Duration length = left.compareTo(interval) < 0 ? left : interval;
-      pause.pause(length.minus(record(length)));
+      clock.pause(length.minus(record(length)));
       round++;
     }
   }
