@@ -121,10 +121,11 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   @Override
   public synchronized CompletableFuture<R> propose(Bytes command) {
     CompletableFuture<?> until = held;
-    if (until != null) {
-      held = null;
-      return until.thenCompose(_ -> propose(command));
-    }
+    held = null;
+    return until == null ? append(command) : until.thenCompose(_ -> append(command));
+  }
+
+  private synchronized CompletableFuture<R> append(Bytes command) {
     LogException refused = refusal();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused);
