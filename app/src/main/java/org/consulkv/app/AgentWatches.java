@@ -30,7 +30,7 @@ import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
 import org.consulkv.runtime.diagnostics.WatchProbe;
@@ -308,7 +308,10 @@ final class AgentWatches implements AutoCloseable {
     var current = new AtomicReference<>(ends);
     var watcher =
         new ActivityWatcher(
-            spec(watch), () -> Objects.requireNonNull(current.get()), RetryDelay.REAL, LOG::warn);
+            spec(watch),
+            () -> Objects.requireNonNull(current.get()),
+            SystemClock.INSTANCE,
+            LOG::warn);
     Thread thread = start(watch, () -> watcher.run(() -> logStart(client)));
     activityWatches.add(new ActivityWatch(watch, current, thread));
   }
@@ -381,9 +384,9 @@ final class AgentWatches implements AutoCloseable {
         WatchQuery.of(spec(watch))
             .storingIn(config.process().dataDir().orElseGet(TemporaryFile::directory));
     if (watch.changes()) {
-      new ChangeWatcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
+      new ChangeWatcher(client, query, handler(watch), SystemClock.INSTANCE, LOG::warn).run();
     } else {
-      new Watcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
+      new Watcher(client, query, handler(watch), SystemClock.INSTANCE, LOG::warn).run();
     }
   }
 

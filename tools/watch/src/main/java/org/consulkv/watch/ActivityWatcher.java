@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.consulkv.base.file.TemporaryFile;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class ActivityWatcher {
   private final ActivityQuery query;
   private final QueryCursor cursor = new QueryCursor();
   private final Supplier<Ends> ends;
-  private final RetryDelay delay;
+  private final ClientClock clock;
   private final Watcher.ErrorOutput errors;
   private final long startNanos = System.nanoTime();
 
@@ -63,10 +64,10 @@ public final class ActivityWatcher {
 
   /// @param ends asked before each use, so that a reload can replace them and keep the position
   public ActivityWatcher(
-      WatchSpec spec, Supplier<Ends> ends, RetryDelay delay, Watcher.ErrorOutput errors) {
+      WatchSpec spec, Supplier<Ends> ends, ClientClock clock, Watcher.ErrorOutput errors) {
     query = query(spec);
     this.ends = ends;
-    this.delay = delay;
+    this.clock = clock;
     this.errors = errors;
   }
 
@@ -155,7 +156,8 @@ public final class ActivityWatcher {
           "[ERR] consul.watch: Watch (type: " + TYPE + ") errored: " + failure + ", will retry");
     }
     long limit = error.isTransient() ? MAX_OUTAGE_RETRY_SECONDS : MAX_RETRY_SECONDS;
-    delay.beforeRetry(Duration.ofSeconds(Math.min(retrySeconds, limit)), error);
+    clock.pause(
+        Retries.pauseAfter(clock, Duration.ofSeconds(Math.min(retrySeconds, limit)), error));
     retrySeconds = Math.min(2 * retrySeconds, MAX_RETRY_SECONDS);
   }
 }

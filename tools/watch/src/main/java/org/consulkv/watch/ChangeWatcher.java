@@ -8,12 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.ChangeFeed;
 
 /// Follows the stream of changes of a key prefix or a service. The handler receives lists of
@@ -43,7 +44,7 @@ public final class ChangeWatcher {
       Transport client,
       WatchQuery query,
       Watcher.WatchHandler handler,
-      RetryDelay delay,
+      ClientClock clock,
       Watcher.ErrorOutput errors) {
     this(
         client,
@@ -58,7 +59,7 @@ public final class ChangeWatcher {
                   + ", retry in "
                   + backoff.toSeconds()
                   + "s");
-          delay.beforeRetry(backoff, error);
+          clock.pause(Retries.pauseAfter(clock, backoff, error));
         });
   }
 

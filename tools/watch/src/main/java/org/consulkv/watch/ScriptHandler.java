@@ -14,7 +14,7 @@ import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.process.ChildProcess;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +156,7 @@ public final class ScriptHandler implements WatchHandler {
         if (first) {
           errors.print("Waiting to execute handler: " + e.getMessage());
         }
-        RetryDelay.REAL.pause(RETRY);
+        SystemClock.INSTANCE.pause(RETRY);
       }
     }
   }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -14,7 +15,7 @@ import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public final class Watcher {
   private final Transport client;
   private final WatchQuery query;
   private final WatchHandler handler;
-  private final RetryDelay pause;
+  private final ClientClock clock;
   private final ErrorOutput errors;
   private final QueryCursor cursor;
 
@@ -51,13 +52,13 @@ public final class Watcher {
       Transport client,
       WatchQuery query,
       WatchHandler handler,
-      RetryDelay pause,
+      ClientClock clock,
       ErrorOutput errors) {
     this.client = client;
     this.query = query;
     cursor = query.newCursor();
     this.handler = handler;
-    this.pause = pause;
+    this.clock = clock;
     this.errors = errors;
   }
 
@@ -130,7 +131,7 @@ public final class Watcher {
             + ", retry in "
             + seconds
             + "s");
-    pause.beforeRetry(Duration.ofSeconds(seconds), error);
+    clock.pause(Retries.pauseAfter(clock, Duration.ofSeconds(seconds), error));
   }
 
   /// Called for each change, one at a time.

@@ -18,10 +18,12 @@ import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.NodeNames;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.watch.ActivityPage;
 import org.consulkv.watch.ActivityQuery;
 import org.consulkv.watch.ActivityText;
@@ -56,16 +58,16 @@ public final class Activity extends ClientCommand {
   private final Flag until = flags.string("until", "TIME", "End of the range; now by default");
 
   private final Supplier<ZonedDateTime> clock;
-  private final RetryDelay delay;
+  private final ClientClock timer;
 
   public Activity() {
-    this(() -> ZonedDateTime.now(ZoneId.systemDefault()), RetryDelay.REAL);
+    this(() -> ZonedDateTime.now(ZoneId.systemDefault()), SystemClock.INSTANCE);
   }
 
-  Activity(Supplier<ZonedDateTime> clock, RetryDelay delay) {
+  Activity(Supplier<ZonedDateTime> clock, ClientClock timer) {
     super(RequestScope.DATACENTER, "Error reading the activity log");
     this.clock = clock;
-    this.delay = delay;
+    this.timer = timer;
   }
 
   @Override
@@ -173,14 +175,14 @@ public final class Activity extends ClientCommand {
         try {
           output.accept(timeline.next());
           reported = "";
-          delay.pause(PAUSE);
+          timer.pause(PAUSE);
           timeline.awaitChange();
         } catch (ClientError e) {
           if (!e.text().equals(reported)) {
             reported = e.text();
             terminal.error(failure() + ", will retry: " + reported);
           }
-          delay.beforeRetry(RETRY, e);
+          timer.pause(Retries.pauseAfter(timer, RETRY, e));
         }
       }
     } catch (InterruptedException e) {

@@ -16,13 +16,15 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
 
 /// `consul health`.
@@ -44,16 +46,16 @@ public final class Health extends ClientCommand {
 
   private final Supplier<Instant> clock;
   private final QueryCursor cursor = new QueryCursor();
-  private final RetryDelay delay;
+  private final ClientClock timer;
 
   public Health() {
-    this(Instant::now, RetryDelay.REAL);
+    this(Instant::now, SystemClock.INSTANCE);
   }
 
-  Health(Supplier<Instant> clock, RetryDelay delay) {
+  Health(Supplier<Instant> clock, ClientClock timer) {
     super(RequestScope.NAMESPACE, "Error reading health");
     this.clock = clock;
-    this.delay = delay;
+    this.timer = timer;
   }
 
   @Override
@@ -199,7 +201,7 @@ public final class Health extends ClientCommand {
   private Result awaitChange(Result last, Client client, String service)
       throws InterruptedException {
     if (!last.removed().named().isEmpty()) {
-      delay.pause(RETRY); // a dismissal ends no blocking query
+      timer.pause(RETRY); // a dismissal ends no blocking query
       return read(client, service);
     }
     if (last.keys().index().isEmpty()) {
@@ -290,14 +292,14 @@ public final class Health extends ClientCommand {
   /// Waits for a change, but not for long: a check stops flapping without one.
   private Result next(Result last, Client client, String service, Terminal terminal)
       throws InterruptedException {
-    delay.pause(PAUSE);
+    timer.pause(PAUSE);
     boolean failed = false;
     while (true) {
       try {
         return failed ? read(client, service) : awaitChange(last, client, service);
       } catch (ClientError e) {
         terminal.error(failure() + ", will retry: " + e.text());
-        delay.beforeRetry(RETRY, e);
+        timer.pause(Retries.pauseAfter(timer, RETRY, e));
         cursor.reset();
         failed = true;
       }

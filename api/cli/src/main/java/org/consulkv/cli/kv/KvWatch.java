@@ -20,10 +20,12 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.watch.ChangeWatcher;
 import org.consulkv.watch.WatchQuery;
 import org.consulkv.watch.WatchResult;
@@ -40,7 +42,7 @@ public final class KvWatch extends ClientCommand {
       flags.toggle("passing", "Treats keys as deleted while one of their checks does not pass");
   private final Flag initial = flags.toggle("initial", "Starts with a line for each existing key");
   private final OutputFormat format = outputFormat();
-  private final RetryDelay delay;
+  private final ClientClock clock;
 
   /// A hash of each entry, to find the changes if the stream starts again with the whole state.
   private final Map<String, UUID> known = new HashMap<>();
@@ -49,12 +51,12 @@ public final class KvWatch extends ClientCommand {
   private String reportedFailure = "";
 
   public KvWatch() {
-    this(RetryDelay.REAL);
+    this(SystemClock.INSTANCE);
   }
 
-  KvWatch(RetryDelay delay) {
+  KvWatch(ClientClock clock) {
     super(RequestScope.NAMESPACE, "Error watching keys");
-    this.delay = delay;
+    this.clock = clock;
   }
 
   @Override
@@ -136,7 +138,8 @@ public final class KvWatch extends ClientCommand {
       reportedFailure = error.text();
       terminal.error(failure() + ", will retry: " + reportedFailure);
     }
-    delay.beforeRetry(backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE, error);
+    clock.pause(
+        Retries.pauseAfter(clock, backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE, error));
   }
 
   private void apply(WatchResult events, Terminal terminal) {

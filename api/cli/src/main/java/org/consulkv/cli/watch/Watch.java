@@ -18,8 +18,8 @@ import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.RetryDelay;
 import org.consulkv.watch.ActivityWatcher;
 import org.consulkv.watch.ChangeWatcher;
 import org.consulkv.watch.HttpHandler;
@@ -139,16 +139,16 @@ public final class Watch extends ClientCommand {
       WatchHandler warning = warningFirst(handler, client, terminal);
       if (query == null) {
         var ends = new ActivityWatcher.Ends(client, handler, text.isOn());
-        new ActivityWatcher(spec, () -> ends, RetryDelay.REAL, terminal::error)
+        new ActivityWatcher(spec, () -> ends, SystemClock.INSTANCE, terminal::error)
             .run(() -> {
               UnknownNames.warnings(client, service.text(), node.text()).forEach(terminal::error);
               terminal.error("Waiting for new activity. Press Ctrl-C to stop.");
               warn(client, terminal);
             });
       } else if (changes.isOn()) {
-        new ChangeWatcher(client, query, warning, RetryDelay.REAL, terminal::error).run();
+        new ChangeWatcher(client, query, warning, SystemClock.INSTANCE, terminal::error).run();
       } else {
-        new Watcher(client, query, warning, RetryDelay.REAL, terminal::error).run();
+        new Watcher(client, query, warning, SystemClock.INSTANCE, terminal::error).run();
       }
       return handler.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
     } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.command.Terminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,11 +39,11 @@ class ActivityTest {
     var command =
         new Activity(
             () -> NOW,
-            _ -> {
+            new ScriptedClock(_ -> {
               if (pausesLeft-- == 0) {
                 throw new InterruptedException();
               }
-            });
+            }));
     var environment = Map.of("CONSUL_HTTP_ADDR", agent.address(), "CONSUL_HTTP_TOKEN", "t");
     int _ =
         command.execute(

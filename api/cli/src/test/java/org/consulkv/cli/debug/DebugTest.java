@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -124,14 +124,7 @@ class DebugTest {
             new ByteArrayInputStream(new byte[0]),
             out,
             err);
-    var clock =
-        new SystemClock() {
-          @Override
-          public void pause(Duration length) {
-            DebugTest.this.pause(length);
-          }
-        };
-    return new Debug(clock).execute(List.of(arguments), terminal);
+    return new Debug(new ScriptedClock(this::pause)).execute(List.of(arguments), terminal);
   }
 
   /// Waits until the thread that copies log messages has written the first one.

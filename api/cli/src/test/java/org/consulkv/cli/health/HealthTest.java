@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.command.Terminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,11 +39,11 @@ class HealthTest {
     var health =
         new Health(
             () -> Instant.parse("2026-01-31T12:00:00Z"),
-            _ -> {
+            new ScriptedClock(_ -> {
               if (pausesLeft-- == 0) {
                 throw new InterruptedException();
               }
-            });
+            }));
     var environment = Map.of("CONSUL_HTTP_ADDR", agent.address());
     return health.execute(
         List.of(arguments), new Terminal(environment, InputStream.nullInputStream(), out, err));

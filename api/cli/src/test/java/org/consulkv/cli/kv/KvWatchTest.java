@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.CommandError;
 import org.junit.jupiter.api.AfterEach;
@@ -47,11 +48,12 @@ class KvWatchTest {
     agent.on(REQUEST, 200, first, STREAM).onBytes(REQUEST, "").on(REQUEST, 200, second, STREAM);
     var out = new ByteArrayOutputStream();
     var watch =
-        new KvWatch(_ -> {
-          if (agent.requests().size() == 3) {
-            throw new CommandError("end of the test");
-          }
-        });
+        new KvWatch(
+            new ScriptedClock(_ -> {
+              if (agent.requests().size() == 3) {
+                throw new CommandError("end of the test");
+              }
+            }));
     watch.execute(
         List.of("-http-addr=" + agent.address(), "a"),
         new Terminal(
@@ -71,9 +73,10 @@ class KvWatchTest {
         "X-Consul-Default-Acl-Policy: deny");
     var err = new ByteArrayOutputStream();
     var watch =
-        new KvWatch(_ -> {
-          throw new CommandError("end of the test");
-        });
+        new KvWatch(
+            new ScriptedClock(_ -> {
+              throw new CommandError("end of the test");
+            }));
     watch.execute(
         List.of("-http-addr=" + agent.address(), "a"),
         new Terminal(

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.watch.ActivityWatcher;
@@ -65,7 +66,7 @@ class ActivityWatcherTest {
         };
     var ends = new ActivityWatcher.Ends(new Client(ClientConfig.of(agent.address())), handler);
     var spec = new WatchSpec("activity", "", "", "", "", List.of(), false, "", "", "", "", false);
-    new ActivityWatcher(spec, () -> ends, _ -> {}, _ -> {}).run(() -> {});
+    new ActivityWatcher(spec, () -> ends, new ScriptedClock(_ -> {}), _ -> {}).run(() -> {});
   }
 
   @Test

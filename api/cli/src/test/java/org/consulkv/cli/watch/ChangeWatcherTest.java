@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Token;
@@ -57,7 +58,8 @@ class ChangeWatcherTest {
                 System.getenv()));
     WatchSpec spec =
         new WatchSpec("keyprefix", "", "w/", "", "", List.of(), false, "", "", "", "", false);
-    new ChangeWatcher(client, WatchQuery.of(spec), handler, _ -> {}, _ -> {}).run();
+    new ChangeWatcher(client, WatchQuery.of(spec), handler, new ScriptedClock(_ -> {}), _ -> {})
+        .run();
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.ScriptedClock;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.protocol.json.JsonWriter;
@@ -155,7 +156,7 @@ class WatcherTest {
             new Client(ClientConfig.of(agent.address())),
             WatchQuery.of(spec),
             handler,
-            pauses::add,
+            new ScriptedClock(pauses::add),
             seen::add)
         .run();
   }
