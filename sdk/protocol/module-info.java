@@ -4,6 +4,8 @@ module org.consulkv.protocol {
       org.consulkv.client;
   exports org.consulkv.protocol.json to
       org.consulkv.client;
+  exports org.consulkv.protocol.lock to
+      org.consulkv.client;
   exports org.consulkv.protocol.retry to
       org.consulkv.client;
   exports org.consulkv.protocol.watch to

@@ -1,9 +1,12 @@
 package org.consulkv.client;
 
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.lock.Contender;
+import org.consulkv.protocol.retry.Retries;
 
 /// An acquired lock or permit of a semaphore, which is renewed until you close it. A process can
 /// lose a lock before it notices, so protect writes with [#fence] or [KvOperation#checkHeld].
@@ -23,31 +26,28 @@ import java.util.concurrent.ExecutionException;
 public final class FencedLock implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  private final LockSession session;
-
+  private final Contender contender;
+  private final ClientClock clock;
   private final long fence;
   private final CompletableFuture<FencedLock> ended = new CompletableFuture<>();
   private final Background.Task monitor;
-  private volatile boolean lost;
 
-  FencedLock(Background background, LockSession session, long fence) {
-    this.session = session;
-
+  FencedLock(LockRelease release, long fence) {
+    this.contender = release.contender();
+    this.clock = release.agents().clock();
     this.fence = fence;
-    monitor =
-        background.repeat(
-            "lock",
-            this::monitor,
-            () -> {
-              boolean wasHeld = !lost && !session.remaining().isNegative();
-              ended.complete(this);
-              session.end(background, wasHeld);
-            });
+    Runnable end =
+        () -> {
+          boolean wasHeld = contender.isHeld();
+          ended.complete(this);
+          release.run(wasHeld);
+        };
+    monitor = release.background().repeat("lock", this::monitor, end);
   }
 
   /// The key that is locked. For a permit, it is the holder's own key below the prefix.
   public String key() {
-    return session.key();
+    return contender.key();
   }
 
   /// The fencing number: every later holder of this lock or semaphore has a greater one.
@@ -58,7 +58,7 @@ public final class FencedLock implements AutoCloseable {
   /// False once the lock was released or is known to be lost, or if it was not renewed within its
   /// TTL. This sends no request.
   public boolean isHeld() {
-    return !ended.isDone() && !session.remaining().isNegative();
+    return !ended.isDone() && contender.isHeld();
   }
 
   /// Returns a future that completes when the lock is lost, or just before it is released. In an
@@ -84,7 +84,7 @@ public final class FencedLock implements AutoCloseable {
   }
 
   String session() {
-    return session.id();
+    return contender.session().id();
   }
 
   void awaitEnd() throws InterruptedException {
@@ -97,16 +97,15 @@ public final class FencedLock implements AutoCloseable {
 
   private void monitor(Background.Task task) {
     try {
-      OptionalLong index = OptionalLong.of(fence);
-      while (index.isPresent() && task.isRunning()) {
+      boolean held = true;
+      while (held && task.isRunning()) {
         try {
-          index = session.monitor(index.getAsLong());
-        } catch (ConsulException e) {
-          task.failed(e);
-          task.pause(session.limit(Backoff.jittered(RETRY_DELAY, e)));
+          held = contender.keep();
+        } catch (ClientError e) {
+          task.failed(ConsulException.of(e));
+          task.pause(contender.limit(Retries.pauseAfter(clock, RETRY_DELAY, e)));
         }
       }
-      lost = index.isEmpty();
     } catch (Throwable e) {
       task.failed(e); // before the task is finished, which would hide it
     } finally {

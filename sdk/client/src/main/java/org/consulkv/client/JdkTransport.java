@@ -34,6 +34,9 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
         return sendPresence(request);
       }
       Agents.Response response = exchange(request);
+      if (response.status() == 200) {
+        response.requireOk(); // it may be the login page of a proxy
+      }
       return new Response(
           request,
           Response.Source.NONE,
@@ -59,8 +62,8 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
           Objects.requireNonNullElse(request.refusalWait(), timeout));
     }
     byte[] body = Objects.requireNonNullElse(request.body(), Agents.NO_BODY);
-    return request.method().equals("GET")
-        ? through.sendRepeatable("GET", target, body, timeout)
+    return request.isRepeatable()
+        ? through.sendRepeatable(request.method(), target, body, timeout)
         : through.send(request.method(), target, body, timeout);
   }
 

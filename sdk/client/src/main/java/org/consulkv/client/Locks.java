@@ -2,9 +2,19 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.consulkv.protocol.http.BlockingQuery;
+import java.util.function.Supplier;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.lock.Contender;
+import org.consulkv.protocol.lock.LockRequests;
+import org.consulkv.protocol.lock.LockSettings;
+import org.consulkv.protocol.lock.Mutex;
+import org.consulkv.protocol.lock.Permit;
+import org.consulkv.protocol.retry.Retries;
 
 /// Distributed locks, semaphores and leader election. Locks are not reentrant and not fair, and do
 /// not belong to a thread.
@@ -20,8 +30,9 @@ import org.consulkv.protocol.http.BlockingQuery;
 ///
 /// Threading: immutable, so thread-safe.
 public final class Locks {
-  /// The end of a lock delay wakes no blocking query.
-  private static final Duration LOCK_DELAY_POLL = Duration.ofMillis(500);
+  /// For how long a failed step is repeated at once, in case of a load balancer. Also the longest
+  /// pause between the attempts of a contender or a release during an outage.
+  static final Duration RETRIES = Duration.ofSeconds(1);
 
   private final Reads reads;
   private final Agents transport;
@@ -158,16 +169,41 @@ public final class Locks {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed, also during the wait
   public Optional<FencedLock> tryAcquire(String key, Duration wait) throws InterruptedException {
-    return tryAcquire(new KeyLockSession(transport, key, settings), key, wait);
+    Kv.path(key); // refuses an invalid one
+    return tryAcquire(
+        new Mutex(requests(transport), requests(transport.vital()), lockSettings(), key),
+        key,
+        wait);
   }
 
-  private Optional<FencedLock> tryAcquire(LockSession session, String key, Duration wait)
+  private static LockRequests requests(Agents agents) {
+    return new LockRequests(new JdkTransport(agents), LockRequests::sendOnce);
+  }
+
+  /// A failed node ends its sessions before their TTL, and the holder may not notice that. That is
+  /// safe only if the lock delay covers the rest of the TTL. With several agents, the lock must
+  /// outlive the one that created the session.
+  private LockSettings lockSettings() {
+    boolean covered = settings.lockDelay().compareTo(settings.ttl()) >= 0;
+    return new LockSettings(
+        "Java client lock",
+        settings.ttl(),
+        settings.lockDelay(),
+        /* node= */ "",
+        covered && !transport.hasSeveralAgents() ? List.of("serfHealth") : List.of(),
+        settings.value(),
+        /* isStrict= */ false);
+  }
+
+  private Optional<FencedLock> tryAcquire(Contender contender, String key, Duration wait)
       throws InterruptedException {
+    LockRelease release = new LockRelease(transport, background, contender, settings.ttl());
     Optional<FencedLock> lock = Optional.empty();
     try {
-      lock =
-          contend(session, key, wait.isNegative() ? Duration.ZERO : wait)
-              .map(fence -> new FencedLock(background, session, fence));
+      Contender.Attempt last = contend(contender, key, wait.isNegative() ? Duration.ZERO : wait);
+      if (last.isHeld()) {
+        lock = Optional.of(new FencedLock(release, last.fence()));
+      }
       return lock;
     } catch (ConsulException e) {
       if (Thread.interrupted()) {
@@ -179,7 +215,7 @@ public final class Locks {
       throw e;
     } finally {
       if (lock.isEmpty()) {
-        background.cleanUp(() -> session.end(background, false));
+        background.cleanUp(() -> release.run(false));
       }
     }
   }
@@ -235,54 +271,45 @@ public final class Locks {
             }
           } catch (InterruptedException e) {
             task.failed(e); // unless the election was closed, the listener has thrown it
-            task.pause(LockSession.RETRIES);
+            task.pause(RETRIES);
           }
         },
         () -> {});
   }
 
-  /// Returns the fencing number, or empty after the time. An outage ends the wait only then: the
-  /// session is renewed or replaced when an agent is back.
-  private Optional<Long> contend(LockSession session, String key, Duration wait) {
+  /// An outage ends the wait only after the time: the session is renewed or replaced when an agent
+  /// is back.
+  private Contender.Attempt contend(Contender contender, String key, Duration wait)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
-    Backoff backoff = new Backoff(LockSession.RETRIES);
+    Transport calls = new JdkTransport(transport);
+    Retries.Backoff backoff = backoff(calls);
+    Supplier<Contender.Attempt> attempts =
+        () -> {
+          Duration retries = backoff.isFailing() ? Duration.ZERO : RETRIES;
+          Contender.Attempt attempt = Retries.during(calls, retries, contender::renewAndAttempt);
+          backoff.reset();
+          return attempt;
+        };
     while (true) {
-      LockSession.Attempt attempt;
       try {
-        attempt = session.contend(backoff.isFailing() ? Duration.ZERO : LockSession.RETRIES);
-      } catch (ConsulException e) {
-        if (!e.isTransient() || Agents.rest(wait, startNanos).isNegative()) {
+        return contender.acquire(Agents.rest(wait, startNanos), attempts);
+      } catch (ClientError error) {
+        ConsulException e = ConsulException.of(error);
+        Duration rest = Agents.rest(wait, startNanos);
+        if (!e.isTransient() || rest.isNegative()) {
           throw e;
         }
         if (backoff.record(e)) {
           background.report(e.explained("still waiting for the lock " + key));
         }
-        transport.pause(shorter(backoff.next(e), Agents.rest(wait, startNanos)));
-        continue;
-      }
-      backoff.reset();
-      if (attempt.fence() > 0) {
-        return Optional.of(attempt.fence());
-      }
-      Duration rest = Agents.rest(wait, startNanos);
-      if (rest.isNegative() || rest.isZero()) {
-        return Optional.empty();
-      }
-      Duration interval = attempt.delayed() ? LOCK_DELAY_POLL : session.renewalInterval();
-      try {
-        transport
-            .await(
-                session.target, BlockingQuery.afterIndex(attempt.index(), shorter(interval, rest)))
-            .listBody();
-      } catch (ConsulException e) {
-        e.requireTransient(); // the next attempt reports an outage
-        transport.pause(shorter(backoff.next(e), Agents.rest(wait, startNanos)));
+        transport.pause(Collections.min(List.of(backoff.next(error), rest)));
       }
     }
   }
 
-  private static Duration shorter(Duration first, Duration second) {
-    return first.compareTo(second) < 0 ? first : second;
+  static Retries.Backoff backoff(Transport transport) {
+    return new Retries.Backoff(transport.clock(), Duration.ofMillis(100), RETRIES);
   }
 
   private static Optional<Leader> leader(Optional<KvEntry> entry) {
@@ -335,8 +362,11 @@ public final class Locks {
     /// @throws IllegalStateException if the holders use another number of permits, the prefix has a
     ///   lock that is not a semaphore, or the client is closed
     public Optional<FencedLock> tryAcquire(Duration wait) throws InterruptedException {
-      return Locks.this.tryAcquire(
-          new SemaphoreSession(reads, prefix, permits, settings), prefix, wait);
+      Kv.prefixPath(Agents.requireText("the prefix", prefix)); // refuses an invalid one
+      Contender contender =
+          new Permit(
+              requests(transport), requests(transport.vital()), lockSettings(), prefix, permits);
+      return Locks.this.tryAcquire(contender, prefix, wait);
     }
   }
 }

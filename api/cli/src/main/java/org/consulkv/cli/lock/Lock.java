@@ -140,6 +140,7 @@ public final class Lock extends ClientCommand {
             name.isSet() ? name.text() : "Consul lock for '" + program + "' at '" + prefix + "'",
             (limit.isSet() ? limit : timeout).duration(),
             monitorRetry.number(),
+            agentless.isOn(),
             passStdin.isOn(),
             childExitCode.isOn(),
             verbose.isOn(),
@@ -147,7 +148,7 @@ public final class Lock extends ClientCommand {
             StopSignals.of(
                 stopSignal.isSet() ? stopSignal.text() : null,
                 it -> it.equals(Signal.INT) ? Signal.TERM : it));
-    return new LockRun(plan, new LockRequests(client, agentless.isOn()), terminal).run();
+    return new LockRun(plan, client, terminal).run();
   }
 
   @Override

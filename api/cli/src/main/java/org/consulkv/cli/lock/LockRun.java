@@ -2,6 +2,7 @@ package org.consulkv.cli.lock;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -13,9 +14,18 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ChildProcess;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.process.NodeNames;
 import org.consulkv.process.SignalRelay;
+import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.retry.RetryDelay;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.lock.Contender;
+import org.consulkv.protocol.lock.LockConflict;
+import org.consulkv.protocol.lock.LockRequests;
+import org.consulkv.protocol.lock.LockSettings;
+import org.consulkv.protocol.lock.Mutex;
+import org.consulkv.protocol.lock.Permit;
+import org.consulkv.protocol.retry.Retries;
 
 /// Acquires a lock, runs the program, and releases the lock.
 ///
@@ -39,6 +49,7 @@ final class LockRun {
       String sessionName,
       Duration tryFor,
       long retries,
+      boolean agentless,
       boolean passInput,
       boolean childExitCode,
       boolean verbose,
@@ -49,17 +60,41 @@ final class LockRun {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration RELEASE_WAIT = Duration.ofMillis(2500);
 
+  private static final Duration LONGEST_REFUSAL = Duration.ofMinutes(10);
+
+  /// The time for an answer, in addition to the wait of a blocking query. It exceeds the time for
+  /// which an agent holds a request during an election.
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final long DEFAULT_DELAY_SECONDS = 15;
+  private static final long MAX_DELAY_SECONDS = 60;
+
   private final Plan plan;
-  private final LockRequests kv;
+  private final ClientClock clock;
+  private final LockSender sender = new LockSender();
+  private final Contender contender;
   private final Terminal terminal;
-  private final Lease lease;
+  private final Confirmations lease;
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
-  LockRun(Plan plan, LockRequests kv, Terminal terminal) {
+  /// Each retry above the default adds a second to the lock delay, up to the maximum that servers
+  /// allow. It is also the TTL, so that the session outlasts the lease.
+  LockRun(Plan plan, Transport transport, Terminal terminal) {
     this.plan = plan;
-    this.kv = kv;
+    this.clock = transport.clock();
     this.terminal = terminal;
-    lease = new Lease(plan.retries());
+    long further =
+        Math.clamp(plan.retries() - Lock.RETRIES, 0, MAX_DELAY_SECONDS - DEFAULT_DELAY_SECONDS);
+    Duration delay = Duration.ofSeconds(DEFAULT_DELAY_SECONDS + further);
+    lease = new Confirmations(clock, delay);
+    String node = plan.agentless() ? NodeNames.VIRTUAL : "";
+    var settings =
+        new LockSettings(plan.sessionName(), delay, delay, node, null, "", /* isStrict= */ true);
+    var kv = new LockRequests(transport.withTimeout(TIMEOUT), sender);
+    contender =
+        plan.limit() == 1
+            ? new Mutex(kv, kv, settings, plan.prefix() + "/.lock")
+            : new Permit(kv, kv, settings, plan.prefix(), plan.limit());
   }
 
   int run() {
@@ -81,51 +116,51 @@ final class LockRun {
   private int run(InterruptHandler interruptHandler, SignalRelay signals)
       throws InterruptedException {
     logVerbose("Attempting lock acquisition");
-    LockSession session;
-    kv.waitOutRefusals(new LockDeadline(plan.tryFor())::refusalWait);
+    long startNanos = clock.nanos();
+    sender.waitOutRefusals(() ->
+        plan.tryFor().isZero() ? LONGEST_REFUSAL : plan.tryFor().minus(clock.since(startNanos)));
     try {
-      // The key of a mutex stays; the key of a semaphore's contender is deleted.
-      String behavior = plan.limit() == 1 ? "release" : "delete";
-      session =
-          LockSession.create(
-              kv, plan.sessionName(), lease.lockDelay(), behavior, () -> lost.complete(null));
+      contender.session().open();
     } catch (ClientError e) {
-      return terminal.fail("Lock acquisition failed: " + e.text());
+      return terminal.fail("Lock acquisition failed: failed to create session: " + e.text());
     }
-    return runWithLock(session, interruptHandler, signals);
-  }
-
-  private int runWithLock(
-      LockSession session, InterruptHandler interruptHandler, SignalRelay signals)
-      throws InterruptedException {
-    LockContender contender =
-        plan.limit() == 1
-            ? new Mutex(kv, plan.prefix() + "/.lock", session.id(), RetryDelay.REAL)
-            : new Semaphore(kv, plan.prefix(), plan.limit(), session.id(), RetryDelay.REAL);
+    startDaemon("session", this::renew);
     int status = ExitCode.FAILED;
     boolean held = false;
     try {
-      held = acquire(contender, interruptHandler);
+      held = acquire(interruptHandler);
       if (held && !signals.checkForStop()) {
-        status = runChild(contender, interruptHandler, signals);
+        status = runChild(interruptHandler, signals);
       } else {
         terminal.error("Shutdown triggered or timeout during lock acquisition");
       }
     } catch (ClientError e) {
       terminal.error("Lock acquisition failed: " + e.text());
+    } catch (LockConflict e) {
+      terminal.error("Lock acquisition failed: " + e.consulText());
     }
-    return releaseIfHeld(held, contender, session) ? status : ExitCode.FAILED;
+    return releaseIfHeld(held) ? status : ExitCode.FAILED;
+  }
+
+  private void renew() {
+    try {
+      if (contender.session().renewUntilEnd()) {
+        lost.complete(null);
+      }
+    } catch (InterruptedException _) {
+      lost.complete(null);
+    }
   }
 
   /// @return false after a timeout or an interrupt
-  private boolean acquire(LockContender contender, InterruptHandler interruptHandler) {
-    LockDeadline deadline = new LockDeadline(plan.tryFor());
+  private boolean acquire(InterruptHandler interruptHandler) {
+    Duration limit = plan.tryFor().isZero() ? ChronoUnit.FOREVER.getDuration() : plan.tryFor();
     CompletableFuture<Boolean> acquired = new CompletableFuture<>();
     startDaemon(
         "acquire",
         () -> {
           try {
-            acquired.complete(contender.tryAcquire(deadline) && confirm(contender));
+            acquired.complete(contender.acquire(limit, contender::attempt).isHeld() && confirm());
           } catch (RuntimeException | InterruptedException e) {
             acquired.completeExceptionally(e);
           }
@@ -142,24 +177,23 @@ final class LockRun {
   }
 
   /// Starts the lease, which leaves no time to wait for a rate limit.
-  private boolean confirm(LockContender contender) throws InterruptedException {
-    kv.waitOutRefusals(() -> Duration.ZERO);
+  private boolean confirm() throws InterruptedException {
+    sender.waitOutRefusals(() -> Duration.ZERO);
     if (!lease.confirm(contender, Duration.ZERO) || lease.isEnding()) {
       throw new ClientError("the lock was lost before the program could start");
     }
     return true;
   }
 
-  private int runChild(
-      LockContender contender, InterruptHandler interruptHandler, SignalRelay signals)
+  private int runChild(InterruptHandler interruptHandler, SignalRelay signals)
       throws InterruptedException {
     logVerbose("Starting handler");
     Map<String, String> environment = new HashMap<>(terminal.environment());
     environment.put("CONSUL_LOCK_HELD", "true");
     try (ChildProcess child = ChildProcess.start(plan.command(), environment, plan.passInput())) {
       signals.forwardTo(child);
-      startDaemon("monitor", () -> monitor(contender));
-      startDaemon("hedge", () -> hedge(contender));
+      startDaemon("monitor", this::monitor);
+      startDaemon("hedge", this::hedge);
       return supervise(child, interruptHandler, signals);
     } catch (IOException e) {
       return terminal.fail("Error executing handler: " + e.getMessage());
@@ -203,7 +237,7 @@ final class LockRun {
 
   /// Watches the lock until it is lost, or until too many requests in a row have failed. A refusal
   /// is no failure; if refusals last, the lease ends.
-  private void monitor(LockContender contender) {
+  private void monitor() {
     long failures = 0;
     boolean held = true;
     while (held) {
@@ -213,7 +247,7 @@ final class LockRun {
       } catch (ClientError e) {
         failures += e.isRefusal() ? 0 : 1;
         held = failures <= plan.retries() && sleepBeforeRetry();
-      } catch (InterruptedException _) {
+      } catch (LockConflict | InterruptedException _) {
         held = false;
       }
     }
@@ -223,27 +257,29 @@ final class LockRun {
   /// Asks on new connections while the monitor's read hangs, as one to a machine that has vanished
   /// behind a load balancer does. Its timeout is longer than the lease, and a shorter one would end
   /// the lock when servers are merely slow.
-  private void hedge(LockContender contender) {
+  private void hedge() {
     while (sleepBeforeRetry() && !lost.isDone()) {
       if (lease.isOverdue()) {
-        startDaemon("confirm", () -> confirmHolder(contender));
+        startDaemon("confirm", this::confirmHolder);
       }
     }
   }
 
-  private void confirmHolder(LockContender contender) {
+  private void confirmHolder() {
     try {
       if (!lease.confirmHolder(contender)) {
         lost.complete(null);
       }
     } catch (ClientError e) {
       logVerbose("Lock not confirmed: " + e.text());
+    } catch (LockConflict _) {
+      lost.complete(null);
     }
   }
 
-  private static boolean sleepBeforeRetry() {
+  private boolean sleepBeforeRetry() {
     try {
-      RetryDelay.REAL.pause(RetryDelay.jittered(RETRY, Duration.ZERO));
+      clock.pause(Retries.jittered(RETRY, Duration.ZERO, clock.random()));
       return true;
     } catch (InterruptedException e) {
       return false;
@@ -251,15 +287,15 @@ final class LockRun {
   }
 
   /// @return false if the lock was held but could not be released
-  private boolean releaseIfHeld(boolean held, LockContender contender, LockSession session) {
+  private boolean releaseIfHeld(boolean held) {
     boolean wasLost = lost.isDone();
-    kv.waitOutRefusals(() -> RELEASE_WAIT);
+    sender.waitOutRefusals(() -> RELEASE_WAIT);
     try {
       if (held) {
         logVerbose(wasLost ? "Child terminated" : "Child terminated, releasing lock");
         unlessRefused(contender::release);
       }
-      session.close();
+      contender.session().destroy();
       if (held) {
         unlessRefused(() ->
             logVerbose(contender.cleanUp() ? "Cleanup succeeded" : "Cleanup aborted, lock in use"));
@@ -267,6 +303,9 @@ final class LockRun {
       return true;
     } catch (ClientError e) {
       terminal.error("Lock release failed: " + e.text());
+      return wasLost;
+    } catch (LockConflict e) {
+      terminal.error("Lock release failed: " + e.consulText());
       return wasLost;
     }
   }

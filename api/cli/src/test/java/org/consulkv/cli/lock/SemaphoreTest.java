@@ -18,6 +18,7 @@ class SemaphoreTest {
   private static final String WATCH = "GET /v1/kv/pool/?consistent=&index=9&recurse=&wait=1000ms";
   private static final String CONTEND = "PUT /v1/kv/pool/s1?acquire=s1&flags=" + FLAGS;
   private static final String PROBE = "PUT /v1/kv/pool/s2?acquire=s1&flags=" + FLAGS;
+  private static final String TXN = "PUT /v1/txn";
   private static final String INDEX = "X-Consul-Index: 9";
 
   private final FakeAgent agent = new FakeAgent();
@@ -52,29 +53,27 @@ class SemaphoreTest {
     return "[" + String.join(",", pairs) + "]";
   }
 
-  private static String write(long index, String content) {
-    return "PUT /v1/kv/pool/.lock?cas=" + index + "&flags=" + FLAGS + " " + content;
-  }
-
-  private static String key(long index) {
-    return "PUT /v1/kv/pool/.lock?cas=" + index + "&flags=" + FLAGS;
+  /// The part of a transaction that sets the list.
+  private static String write(String content) {
+    String base64 = Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8));
+    return "\"Key\":\"pool/.lock\",\"Flags\":" + FLAGS + ",\"Value\":\"" + base64;
   }
 
   @Test
   void runsTheProgramIfTheSemaphoreIsFree() {
     String mine = pair(".lock", "", "{\"Limit\":2,\"Holders\":{\"s1\":true}}");
     agent
-        .on(LIST, 200, list(contender("s1")), INDEX)
-        .on(key(0), 200, "true")
+        .on(LIST, 404, "", INDEX)
+        .on(TXN, 200, "{}")
         .on(LIST, 200, list(mine, contender("s1")), INDEX)
-        .on(WATCH, 200, list(mine, contender("s1")), INDEX)
-        .on(key(7), 200, "true");
+        .on(WATCH, 200, list(mine, contender("s1")), INDEX);
     assertThat(shell.run("lock", "-n=2", "pool", "true")).isZero();
-    assertThat(agent.requests())
-        .contains(
+    assertThat(String.join("\n", agent.requests()))
+        .containsSubsequence(
             CONTEND,
-            write(0, "{\"Limit\":2,\"Holders\":{\"s1\":true}}"),
-            write(7, "{\"Limit\":2,\"Holders\":{}}"),
+            "check-not-exists",
+            write("{\"Limit\":2,\"Holders\":{\"s1\":true}}"),
+            "{\"Verb\":\"delete\",\"Key\":\"pool/.lock\"}",
             "DELETE /v1/kv/pool/s1",
             "PUT /v1/session/destroy/s1");
   }
@@ -87,14 +86,16 @@ class SemaphoreTest {
         .on(LIST, 200, list(others, pair("s2", "", ""), contender("s3"), contender("s1")), INDEX)
         .on(PROBE, 200, "true")
         .on("DELETE /v1/kv/pool/s2", 200, "true")
-        .on(key(7), 200, "true")
+        .on(TXN, 200, "{}")
         .on(LIST, 200, list(mine, contender("s3"), contender("s1")), INDEX)
         .on(WATCH, 200, list(mine, contender("s3"), contender("s1")), INDEX);
     assertThat(shell.run("lock", "-n=2", "pool", "true")).isZero();
-    assertThat(agent.requests())
-        .contains(
-            write(7, "{\"Limit\":2,\"Holders\":{\"s3\":true,\"s1\":true}}"),
-            write(7, "{\"Limit\":2,\"Holders\":{\"s3\":true}}"));
+    assertThat(String.join("\n", agent.requests()))
+        .containsSubsequence(
+            "\"check-index\",\"Key\":\"pool/.lock\",\"Index\":7",
+            write("{\"Limit\":2,\"Holders\":{\"s3\":true,\"s1\":true}}"),
+            "\"check-index\",\"Key\":\"pool/.lock\",\"Index\":7",
+            write("{\"Limit\":2,\"Holders\":{\"s3\":true}}"));
   }
 
   @Test
@@ -104,7 +105,7 @@ class SemaphoreTest {
         .on(LIST, 200, list(others, contender("s3"), contender("s1")), INDEX)
         .on(PROBE, 200, "false");
     assertThat(shell.run("lock", "-n=2", "-try=200ms", "pool", "true")).isEqualTo(1);
-    assertThat(agent.requests()).noneMatch(request -> request.startsWith(key(7)));
+    assertThat(agent.requests()).noneMatch(request -> request.startsWith(TXN));
   }
 
   @Test

@@ -26,6 +26,7 @@ public final class Request {
   private @Nullable Duration refusalWait;
   private @Nullable BlockingQuery blocking;
   private boolean isPresence;
+  private boolean isRepeatable;
 
   /// A body that is read while it is sent, and again if the request is repeated.
   public record Upload(Supplier<InputStream> bytes, long length) {}
@@ -99,8 +100,8 @@ public final class Request {
     return this;
   }
 
-  /// Makes this read wait for a change.
-  public Request blocking(BlockingQuery query) {
+  /// Makes this read wait for a change; with null, it does not wait.
+  public Request blocking(@Nullable BlockingQuery query) {
     blocking = query;
     return this;
   }
@@ -114,6 +115,16 @@ public final class Request {
 
   public boolean isPresence() {
     return isPresence;
+  }
+
+  /// Marks a write that several agents may receive, such as a renewal.
+  public Request repeatable() {
+    isRepeatable = true;
+    return this;
+  }
+
+  public boolean isRepeatable() {
+    return isRepeatable || method.equals("GET");
   }
 
   /// Sets how long refusals by a rate limit or an overload are waited out.

@@ -21,6 +21,8 @@ import org.consulkv.testkit.linearizability.Operation;
 /// - No two holders have the same `LockIndex`, which programs use as a fencing token.
 /// - Our own fencing tokens rise, also across restores, and stay below 2^53.
 /// - A request creates at most one session.
+///
+/// These callers stand for other people's programs. Our own client runs as [LockHolders].
 public final class Locks implements Workload {
   private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -36,7 +38,15 @@ public final class Locks implements Workload {
 
   private record FencingToken(String key, long lockIndex) {}
 
-  private enum Situation {
+  enum Situation {
+    CLIENT_ACQUIRED,
+
+    /// Our client has acquired a lock while its former holder had not yet given it up.
+    HOLDER_REPLACED,
+
+    /// An error has ended an acquisition or a release of our client.
+    CONTENDER_FAILED,
+
     LOCK_CONTENDED,
 
     /// The holder of a lock has found out that it has lost it.
@@ -91,6 +101,9 @@ public final class Locks implements Workload {
           rounds.add(new Round(caller, locks.pick(caller, count), rounds.size() + 1));
           rounds.getLast().run();
         });
+    var holders = new LockHolders();
+    int slots = operator.random().between(1, 2);
+    callers.repeat("holder", slots + 2, caller -> holders.round(caller, slots));
   }
 
   /// One session, and its attempt to hold a lock.

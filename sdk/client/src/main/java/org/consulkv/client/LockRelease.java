@@ -1,0 +1,73 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.lock.Contender;
+import org.consulkv.protocol.retry.Retries;
+
+/// Ends a contender in a job, which continues during an outage.
+record LockRelease(Agents agents, Background background, Contender contender, Duration ttl) {
+  /// A session outlives its TTL while there is no leader, because a new leader restarts it.
+  private static final Duration BEYOND_TTL = Duration.ofMinutes(10);
+
+  /// Releases the lock and destroys the session. Waits up to the client's timeout for that.
+  ///
+  /// @param awaitsAgent false to stop waiting at the first failure
+  void run(boolean awaitsAgent) {
+    if (contender.session().id().isEmpty()) {
+      return;
+    }
+    CountDownLatch settled = new CountDownLatch(1);
+    background.run(
+        "release",
+        () -> {
+          background.cleanUp(() -> keepEnding(awaitsAgent ? () -> {} : settled::countDown));
+          settled.countDown();
+        });
+    try {
+      // After the time, the job continues and reports its own errors.
+      settled.await(TimeUnit.NANOSECONDS.convert(agents.timeout()), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void keepEnding(Runnable onFailure) {
+    long startNanos = System.nanoTime();
+    Transport vital = new JdkTransport(agents.vital());
+    Retries.Backoff backoff = Locks.backoff(vital);
+    while (true) {
+      try {
+        Retries.during(vital, backoff.isFailing() ? Duration.ZERO : Locks.RETRIES, this::endOnce);
+        return;
+      } catch (ClientError error) {
+        ConsulException e = ConsulException.of(error);
+        if (!e.isTransient() || Agents.rest(ttl.plus(BEYOND_TTL), startNanos).isNegative()) {
+          throw e.explained("cannot release the lock " + contender.key());
+        }
+        if (backoff.record(e)) {
+          background.report(e.explained("still releasing the lock " + contender.key()));
+        }
+        onFailure.run();
+        agents.pause(backoff.next(error));
+      }
+    }
+  }
+
+  /// Releases the lock first, because destroying its session would start the lock delay.
+  private boolean endOnce() {
+    try {
+      contender.release();
+    } catch (RuntimeException e) {
+      if (!(e instanceof ClientError error && ConsulException.of(error).isTransient())) {
+        contender.session().destroy();
+      }
+      throw e;
+    }
+    contender.session().destroy();
+    return true;
+  }
+}

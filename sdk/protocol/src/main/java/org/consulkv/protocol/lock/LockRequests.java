@@ -1,0 +1,188 @@
+package org.consulkv.protocol.lock;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonNumber;
+import org.consulkv.protocol.json.JsonObject;
+
+/// The requests that locks consist of. Reads are consistent, so that the answer of a former leader
+/// is never used.
+///
+/// Each may be repeated, also after a lost response: a session can acquire and release twice, a
+/// compare-and-set fails and its caller reads again, and an unused session expires.
+///
+/// Threading: thread-safe.
+public final class LockRequests {
+  private final Transport transport;
+  private final Sender sender;
+
+  /// Sends a request, perhaps repeatedly, and throws unless its status is one of these.
+  public interface Sender {
+    Response send(Request request, int... statuses);
+  }
+
+  /// @param flags unsigned, in the API's notation
+  /// @param session the id of the session that holds it; empty if there is none
+  /// @param value in Base64
+  /// @param fence 0 if it was not requested, and on Consul
+  record Pair(
+      String key, String flags, String session, String value, long modifyIndex, long fence) {
+    static final Pair ABSENT = new Pair("", "", "", "", 0, 0);
+
+    static Pair of(JsonObject entry) {
+      return new Pair(
+          entry.text("Key"),
+          entry.text("Flags"),
+          entry.text("Session"),
+          entry.text("Value"),
+          entry.number("ModifyIndex"),
+          entry.number("Fence"));
+    }
+  }
+
+  /// The result of a read, and the index for waiting for the next change.
+  record Keys(List<Pair> pairs, long index) {
+    Pair of(String key) {
+      for (Pair pair : pairs) {
+        if (pair.key().equals(key)) {
+          return pair;
+        }
+      }
+      return Pair.ABSENT;
+    }
+  }
+
+  public LockRequests(Transport transport, Sender sender) {
+    this.transport = transport;
+    this.sender = sender;
+  }
+
+  /// A [Sender] for a caller that repeats whole steps.
+  public static Response sendOnce(Request request, int... statuses) {
+    Response response = request.send();
+    response.expect(statuses);
+    return response;
+  }
+
+  ClientClock clock() {
+    return transport.clock();
+  }
+
+  LockRequests withTimeout(Duration limit) {
+    return new LockRequests(transport.withTimeout(limit), sender);
+  }
+
+  Request get(String key) {
+    return transport.get(path(key)).param("consistent", "");
+  }
+
+  /// Status 404 without an index comes from a proxy or a wrong address.
+  Keys read(Request request) {
+    try (Response response = sender.send(request, 200, 404)) {
+      List<Pair> pairs = new ArrayList<>();
+      if (response.status() == 200) {
+        response.objects().forEach(entry -> pairs.add(Pair.of(entry)));
+      } else if (response.header("X-Consul-Index").isEmpty()) {
+        throw response.unexpected();
+      }
+      return new Keys(pairs, response.index());
+    }
+  }
+
+  /// Reads a key that a session holds, and further keys. Unlike other reads, that of a lock's
+  /// holder passes the limit of its token.
+  ///
+  /// @return no pairs if the session does not hold the key, or another key is missing
+  Keys readHeld(String key, String session, String... further) {
+    List<JsonObject> parts = new ArrayList<>();
+    parts.add(operation("check-session", key).put("Session", session));
+    for (String other : further) {
+      parts.add(operation("get", other));
+    }
+    return results(transact(transport.put("/v1/txn").param("consistent", ""), parts).object());
+  }
+
+  /// Sets a key, or deletes it if the value is empty, unless it has changed.
+  ///
+  /// @param modifyIndex the key's index when it was read; 0 if it did not exist
+  /// @return the key as written, or [Pair#ABSENT] after a deletion; empty if it had changed
+  Optional<Pair> replace(String key, long modifyIndex, String flags, String value) {
+    JsonObject check =
+        modifyIndex == 0
+            ? operation("check-not-exists", key)
+            : operation("check-index", key).put("Index", modifyIndex);
+    JsonObject write =
+        value.isEmpty()
+            ? operation("delete", key)
+            : operation("set", key)
+                .put("Flags", new JsonNumber(flags))
+                .put("Value", Base64.getEncoder().encodeToString(value.getBytes(UTF_8)));
+    Response response = transact(transport.put("/v1/txn"), List.of(check, write));
+    JsonObject result = response.requiredObject();
+    // Only the first operation fails because of another contender.
+    for (JsonObject error : result.objects("Errors")) {
+      if (error.number("OpIndex") > 0) {
+        String reason = "cannot write " + key + ": " + error.text("What");
+        throw transport.unexpected(response, new ClientError(reason, response.status()));
+      }
+    }
+    if (response.status() != 200) {
+      return Optional.empty();
+    }
+    List<Pair> pairs = results(result).pairs();
+    return Optional.of(
+        value.isEmpty() || pairs.isEmpty() ? Pair.ABSENT : pairs.get(pairs.size() - 1));
+  }
+
+  private static JsonObject operation(String verb, String key) {
+    return new JsonObject().put("Verb", verb).put("Key", key);
+  }
+
+  private Response transact(Request request, List<JsonObject> operations) {
+    List<JsonObject> parts = new ArrayList<>();
+    operations.forEach(part -> parts.add(new JsonObject().put("KV", part)));
+    return sender.send(request.jsonBody(parts), 200, 409);
+  }
+
+  private static Keys results(JsonObject transaction) {
+    List<Pair> pairs = new ArrayList<>();
+    transaction.objects("Results").forEach(it -> pairs.add(Pair.of(it.object("KV"))));
+    return new Keys(pairs, 0);
+  }
+
+  Request put(String key, String flags, String value) {
+    return transport.put(path(key)).param("flags", flags).body(value.getBytes(UTF_8));
+  }
+
+  Request delete(String key) {
+    return transport.delete(path(key));
+  }
+
+  Request session(String action) {
+    return transport.put("/v1/session/" + action);
+  }
+
+  Response send(Request request, int... statuses) {
+    return sender.send(request, statuses);
+  }
+
+  /// Sends a write, and returns whether it has had its effect.
+  boolean write(Request request) {
+    return sender.send(request, 200).text().strip().equals("true");
+  }
+
+  private static String path(String key) {
+    return "/v1/kv/" + PercentEncoding.key(key);
+  }
+}

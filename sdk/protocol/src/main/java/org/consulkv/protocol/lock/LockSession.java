@@ -1,0 +1,133 @@
+package org.consulkv.protocol.lock;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.retry.Retries;
+
+/// The session of a contender, and the driver of its [Lease].
+///
+/// Threading: one thread at a time creates and renews it; any thread may read or destroy it.
+public final class LockSession {
+  /// Leaves time for further attempts if the connection of a renewal hangs.
+  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// Leaves time for further renewals, whatever `Retry-After` says.
+  private static final Duration MAX_RETRY = Duration.ofSeconds(3);
+
+  private final LockRequests calls;
+  private final LockRequests vital;
+  private final LockSettings settings;
+  private final String behavior;
+  private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
+  private volatile String id = "";
+  private volatile Lease lease;
+
+  /// @param behavior what the end of the session does to its keys: `release` or `delete`
+  LockSession(LockRequests calls, LockRequests vital, LockSettings settings, String behavior) {
+    this.calls = calls;
+    this.vital = vital;
+    this.settings = settings;
+    this.behavior = behavior;
+    lease = Lease.closed(settings.ttl(), Duration.ofNanos(nanos(settings.ttl()) / 3));
+  }
+
+  /// Empty until it is created.
+  public String id() {
+    return id;
+  }
+
+  Lease lease() {
+    return lease;
+  }
+
+  void distrust() {
+    lease = lease.close();
+  }
+
+  /// Renews the session, or creates one if there is none. If that response is lost, the new session
+  /// holds nothing and expires.
+  public void open() {
+    if (!id.isEmpty() && renew(vital)) {
+      return;
+    }
+    JsonObject body =
+        new JsonObject()
+            .put("Name", settings.name())
+            .put("TTL", format(settings.ttl()))
+            .put("LockDelay", format(settings.lockDelay()))
+            .put("Behavior", behavior);
+    if (!settings.node().isEmpty()) {
+      body.put("Node", settings.node());
+    }
+    if (settings.nodeChecks() != null) {
+      body.put("NodeChecks", settings.nodeChecks());
+    }
+    long sentNanos = calls.clock().nanos();
+    String created = calls.send(calls.session("create").jsonBody(body), 200).object().text("ID");
+    if (created.isEmpty()) {
+      throw new ClientError("the agent returned no session ID");
+    }
+    id = created;
+    lease = lease.confirmed(sentNanos);
+  }
+
+  /// @return false if the session no longer exists
+  boolean renew(Duration timeout) {
+    return renew(vital.withTimeout(timeout));
+  }
+
+  private boolean renew(LockRequests through) {
+    long sentNanos = through.clock().nanos();
+    Request request = through.session("renew/" + id).repeatable().waitingAtMost(Duration.ZERO);
+    try (Response response = through.send(request, 200, 404)) {
+      boolean exists = response.status() == 200;
+      lease = exists ? lease.confirmed(sentNanos) : lease.close();
+      return exists;
+    }
+  }
+
+  /// Renews the session until it ends, and retries without a limit. This is for a holder that
+  /// decides by reads how long it trusts its lock.
+  ///
+  /// @return true if the session was lost, and false if it was destroyed
+  public boolean renewUntilEnd() throws InterruptedException {
+    ClientClock clock = vital.clock();
+    Duration pause = lease.untilDue(clock.nanos());
+    while (!clock.await(destroyed, pause)) {
+      try {
+        if (!renew(RENEWAL_TIMEOUT)) {
+          return !destroyed.isDone();
+        }
+        pause = lease.untilDue(clock.nanos());
+      } catch (ClientError e) {
+        pause = Contender.shorter(Retries.pauseAfter(clock, RETRY, e), MAX_RETRY);
+      }
+    }
+    return false;
+  }
+
+  /// Frees the session's locks after their lock delay.
+  public void destroy() {
+    destroyed.complete(null);
+    vital.write(vital.session("destroy/" + id));
+  }
+
+  private static long nanos(Duration time) {
+    return TimeUnit.NANOSECONDS.convert(time);
+  }
+
+  /// Rounds up to milliseconds, because the API reads zero as "not set".
+  private static String format(Duration time) {
+    return time.getNano() == 0
+        ? time.getSeconds() + "s"
+        : time.plusNanos(999_999).toMillis() + "ms";
+  }
+}
