@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
@@ -15,6 +14,7 @@ import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.watch.ActivityPage;
 import org.consulkv.watch.ActivityQuery;
 import org.jspecify.annotations.Nullable;
@@ -217,7 +217,7 @@ public final class AlertWatch {
       yieldsUntilNanos = clock.nanos() + YIELD.toNanos();
       failures = 0;
     }
-    clock.pause(Collections.max(List.of(RETRY, error.retryAfter())));
+    clock.pause(Retries.pauseAfter(clock, RETRY, error));
   }
 
   /// Stores what was delivered, and releases the lock.
