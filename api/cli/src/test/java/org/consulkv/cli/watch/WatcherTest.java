@@ -195,7 +195,7 @@ class WatcherTest {
     agent
         .on("GET /v1/kv/w", 200, entry("A" + value, 5), "X-Consul-Index: 5")
         .on("GET /v1/kv/w?index=5&wait=5000ms", 200, entry("A" + value, 5), "X-Consul-Index: 6")
-        .on("GET /v1/kv/w?index=6", 200, entry("B" + value, 5), "X-Consul-Index: 7");
+        .on("GET /v1/kv/w?index=6&wait=5000ms", 200, entry("B" + value, 5), "X-Consul-Index: 7");
 
     watch(2);
 
