@@ -6,6 +6,8 @@ module org.consulkv.protocol {
       org.consulkv.client;
   exports org.consulkv.protocol.lock to
       org.consulkv.client;
+  exports org.consulkv.protocol.presence to
+      org.consulkv.client;
   exports org.consulkv.protocol.retry to
       org.consulkv.client;
   exports org.consulkv.protocol.watch to

@@ -1,8 +1,6 @@
 package org.consulkv.client;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +14,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Presence;
+import org.consulkv.protocol.presence.Registrant;
+import org.consulkv.protocol.presence.RegistrationMode;
+
 
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
 ///
@@ -25,14 +31,9 @@ import java.util.function.Supplier;
 /// application calls [#update], or the presence request ends.
 ///
 /// The response to the definition says whether the instance is agentless. Then it has no agent to
-/// leave: any agent takes its heartbeats, and only local copies are removed from former agents. Its
-/// heartbeats and its deregistration say that it is agentless, so that they also work on an agent
-/// without the setting. A definition says so only if the application asked for it, because that
-/// raises the state version.
+/// leave: any agent takes its heartbeats, and only local copies are removed from former agents.
 ///
-/// Each request names this registration by the time of its start. If a later process has the ID,
-/// the agent refuses the request with status 409, and the task ends for good. Agents of Consul
-/// ignore the header.
+/// If a later process has the ID, the task ends for good.
 ///
 /// A presence request is also a heartbeat. Because it follows a call of the health check on the
 /// same thread, it cannot keep an instance passing whose health check hangs.
@@ -47,27 +48,18 @@ final class ServiceRegistration implements Registration {
   /// An agent that the instance has left probably hangs, and must not delay the heartbeats.
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration MIN_AGENTLESS_TIMEOUT = Duration.ofSeconds(1);
+  /// No timeout may close a presence request.
+  private static final Duration ENDLESS = Duration.ofDays(3650);
 
-  /// Ten years: the check that carries a [ConfigStatus] says nothing about health.
-  private static final String CARRIER_TTL = "87600h";
-
-  private static final String REGISTRANT = "X-Consul-Registrant";
   private static final int REPLACED = 409;
   private static final AtomicLong LAST_REGISTRANT = new AtomicLong();
-
-  /// Microseconds since 1970; unique in this process.
-  private final long registrant =
-      LAST_REGISTRANT.accumulateAndGet(
-          ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
-          (last, now) -> Math.max(last + 1, now));
 
   private final Agents agents;
   private final Background background;
   private final ServiceInstance instance;
   private final Options options;
   private final boolean requiresAgentless;
-  private final String id;
+  private final Registrant registrant;
   private final Background.Task task;
   private final Presence presence;
 
@@ -86,13 +78,9 @@ final class ServiceRegistration implements Registration {
   private long failingSinceNanos;
   private boolean skipsHeartbeat;
 
-  /// Whether this is the first attempt, which replaces any other process.
-  private boolean takesOver = true;
-
   private volatile boolean replaced;
   private volatile boolean registered;
   private volatile boolean wasHealthy;
-  private volatile String definitionToken = "";
 
   /// Whether the replicated state may have the instance.
   private volatile boolean agentless;
@@ -105,20 +93,23 @@ final class ServiceRegistration implements Registration {
       ServiceInstance instance,
       Options options,
       boolean requiresAgentless) {
-    this.agents =
-        transport
-            .independent()
-            .vital(Connections.Lane.HEARTBEAT)
-            .withHeaders(Map.of(REGISTRANT, Long.toString(registrant)));
+    this.agents = transport.independent().vital(Connections.Lane.HEARTBEAT);
     this.requiresAgentless = requiresAgentless;
     this.background = background;
     this.instance = instance;
     this.options = options;
-    id = Agents.encode(Agents.requireText("the id", instance.id()));
+    long startMicros = // unique in this process
+        LAST_REGISTRANT.accumulateAndGet(
+            Registrant.micros(agents.clock()), (last, now) -> Math.max(last + 1, now));
+    registrant =
+        new Registrant(
+            Agents.requireText("the id", instance.id()),
+            startMicros,
+            requiresAgentless ? RegistrationMode.AGENTLESS : RegistrationMode.DEFAULT);
     task =
         background.newTask(
             "heartbeat", MAX_BACKOFF, this::step, () -> deregister(agents.timeout()));
-    presence = new Presence(task::wake);
+    presence = new Presence(agents.clock(), task::wake);
     boolean healthy = options.health().getAsBoolean();
     try {
       report(healthy);
@@ -130,7 +121,6 @@ final class ServiceRegistration implements Registration {
       }
       background.report(e.explained("registering " + instance.id() + " in the background"));
     }
-    takesOver = false;
     task.start();
   }
 
@@ -187,7 +177,7 @@ final class ServiceRegistration implements Registration {
     }
     skipsHeartbeat = false;
     self.pause(options.ttl().dividedBy(3).minusNanos(System.nanoTime() - heartbeatNanos));
-    presence.requireStable();
+    converting(presence::requireStable);
   }
 
   private void heartbeat() {
@@ -226,23 +216,11 @@ final class ServiceRegistration implements Registration {
     wasHealthy |= healthy;
     heartbeatNanos = System.nanoTime();
     failingSinceNanos = registered ? heartbeatNanos : failingSinceNanos;
-    String status = healthy ? "passing" : "critical";
-    byte[] body = Json.write(Map.of("Status", status));
     Agents candidates = candidates();
     try {
       candidates.onOneAgent(
           agentless ? agentlessTimeout() : candidates.timeout(),
-          agent -> {
-            boolean mayHaveIt =
-                agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
-            if (!mayHaveIt
-                || !update(agent, updateTarget(""), body)
-                || hasNewToken()
-                || !publish(agent)) {
-              define(agent, status);
-            }
-            currentAgent = agent.address();
-          });
+          agent -> converting(() -> report(agent, healthy)));
     } catch (ConsulException e) {
       registered = false;
       presence.forgetLackOfSupport();
@@ -250,16 +228,29 @@ final class ServiceRegistration implements Registration {
     }
     registered = true;
 
-    presence.maintain(agents.at(currentAgent, agents.timeout()), updateTarget(""), body, agentless);
+    Transport holder = new JdkTransport(agents.at(currentAgent, agents.timeout()), ENDLESS);
+    presence.maintain(currentAgent, agentless, () -> registrant.heartbeat(holder, healthy));
     for (String former : Set.copyOf(holders)) {
       if (agentless || !former.equals(currentAgent)) {
-        leave(former, agentless ? "?agentless=false" : "", LEAVE_TIMEOUT);
+        leave(former, agentless ? RegistrationMode.LOCAL : RegistrationMode.DEFAULT, LEAVE_TIMEOUT);
         holders.remove(former); // it may be gone for good
       }
     }
     if (!agentless) {
       presence.closeExcept(currentAgent);
     }
+  }
+
+  private void report(Agents agent, boolean healthy) {
+    Transport through = new JdkTransport(agent);
+    boolean mayHaveIt = agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
+    if (!mayHaveIt
+        || !registrant.isKnown(registrant.heartbeat(through, healthy))
+        || hasNewToken()
+        || !publish(through)) {
+      define(agent, healthy ? "passing" : "critical");
+    }
+    currentAgent = agent.address();
   }
 
   /// Returns the agents that may get the next heartbeat.
@@ -277,35 +268,18 @@ final class ServiceRegistration implements Registration {
     return stays ? agents.at(currentAgent, grace.plus(LEAVE_TIMEOUT)) : agents;
   }
 
-  /// Leaves time for several attempts within the TTL if connections hang.
   private Duration agentlessTimeout() {
-    Duration share = Collections.max(List.of(options.ttl().dividedBy(5), MIN_AGENTLESS_TIMEOUT));
-    return Collections.min(List.of(share, agents.timeout()));
+    return Registrant.agentlessTimeout(options.ttl(), agents.timeout());
   }
 
-  /// @param suffix that of the check's ID
-  private String updateTarget(String suffix) {
-    return "/v1/agent/check/update/service:" + id + suffix + (agentless ? "?agentless" : "");
-  }
-
-  /// Sends a new [ConfigStatus]. Registering only its check leaves the presence and the other
-  /// checks as they are. That check also gets a heartbeat, because an agent that restarts keeps a
-  /// TTL check passing only if it has had one.
-  ///
-  /// @return false if the agent does not know the check
-  private boolean publish(Agents agent) {
+  /// Sends a new [ConfigStatus], and returns false if the agent does not know its check.
+  private boolean publish(Transport agent) {
     String notes = notes();
-    if (notes.isEmpty()) {
-      return true;
-    }
-    if (!notes.equals(publishedNotes)) {
-      Map<String, Object> check = new HashMap<>(carrier("ID", notes));
-      check.put("ServiceID", instance.id());
-      String target = "/v1/agent/check/register" + (agentless ? "?agentless" : "");
-      agent.put(target, Json.write(check)).requireOk();
+    if (!notes.isEmpty() && !notes.equals(publishedNotes)) {
+      registrant.publish(agent, notes);
       publishedNotes = notes;
     }
-    return update(agent, updateTarget(":config"), Json.write(Map.of("Status", "passing")));
+    return notes.isEmpty() || registrant.renewCarrier(agent);
   }
 
   private String notes() {
@@ -313,104 +287,48 @@ final class ServiceRegistration implements Registration {
     return status == null ? "" : status.get().toNotes();
   }
 
-  /// @param idField differs between the definition of a service and that of a check
-  private Map<String, Object> carrier(String idField, String notes) {
-    return Map.of(
-        idField,
-        "service:" + instance.id() + ":config",
-        "Name",
-        "Configuration",
-        "TTL",
-        CARRIER_TTL,
-        "Status",
-        "passing",
-        "Notes",
-        notes);
-  }
-
-  /// Returns false if the agent does not know the check.
-  private boolean update(Agents agent, String target, byte[] body) {
-    try {
-      Agents.Response response = agent.put(target, body);
-      response.requireOk();
-      return !agentless || response.isAgentless(); // an older agent may have a local copy
-    } catch (ConsulException e) {
-      // The status for an unknown check depends on the version of Consul. A refusal means that
-      // another type of check has taken the ID.
-      boolean mayBeUnknown = e.errorKind().isEmpty() && e.status() == 500 && !agentless;
-      if (e.status() == 404 || mayBeUnknown || e.errorKind().equals("refused")) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  /// An agent sends the changes of a local instance to the servers with the token of its
-  /// definition, so a new token needs a new definition.
+  /// An agent sends only the changes of a local instance with the token of its definition.
   private boolean hasNewToken() {
-    return !agentless && !definitionToken.equals(agents.credentials().token());
+    return !agentless && registrant.hasNewToken(new JdkTransport(agents));
   }
 
   private void define(Agents agent, String status) {
-    String token = agents.credentials().token();
     String notes = notes();
-    byte[] definition = Json.write(definition(status, notes));
-    Map<String, String> headers = new HashMap<>();
-    headers.put(REGISTRANT, registrant + (takesOver ? "; takeover" : ""));
+    Request request = Registrant.registration(new JdkTransport(agent));
     if (instance.host().isEmpty()) {
-      headers.putAll(ConnectionEnds.header(agent.address()));
+      ConnectionEnds.header(agent.address()).forEach(request::header);
     }
-    Agents named = agent.withHeaders(headers);
-    if (requiresAgentless) {
-      defineAgentless(named, definition);
-    } else {
-      defineBySetting(named, definition);
+    boolean wasAgentless = agentless;
+    agentless |= requiresAgentless;
+    boolean isNew = !requiresAgentless && holders.add(agent.address());
+    try {
+      converting(() -> registrant.define(request, definition(status, notes)));
+    } catch (ConsulException e) {
+      if (!e.mayHaveApplied()) {
+        agentless = wasAgentless;
+        holders.removeIf(address -> isNew && address.equals(agent.address()));
+      }
+      throw e;
     }
-    definitionToken = token;
+    agentless = registrant.mode() == RegistrationMode.AGENTLESS;
+    if (isNew && agentless) {
+      holders.remove(agent.address());
+    }
     publishedNotes = notes;
     presence.forgetLackOfSupport();
   }
 
-  private void defineBySetting(Agents agent, byte[] definition) {
-    boolean isNew = holders.add(agent.address());
+  private static void converting(Runnable requests) {
     try {
-      Agents.Response response = agent.put("/v1/agent/service/register", definition);
-      response.requireOk();
-      agentless = response.isAgentless();
-    } catch (ConsulException e) {
-      if (isNew && !e.mayHaveApplied()) {
-        holders.remove(agent.address());
+      requests.run();
+    } catch (ClientError e) {
+      if (RegistrationMode.isUnsupported(e)) {
+        throw ConsulException.unsupported("agentless registration");
       }
-      throw e;
+      throw e.getCause() == null && e.isTransient()
+          ? new ConsulException(ConsulException.Kind.CONNECTION_LOST, e.text(), e)
+          : ConsulException.of(e);
     }
-    if (isNew && agentless) {
-      holders.remove(agent.address());
-    }
-  }
-
-  /// An agent without the feature ignores the parameter, so this first looks up an id that no
-  /// instance has. It checks the response too, because a load balancer may choose another agent.
-  private void defineAgentless(Agents agent, byte[] definition) {
-    Agents.Response probe = agent.get("/v1/agent/service/_agentless?agentless");
-    if (probe.status() != 404) {
-      probe.requireOk();
-    }
-    if (!probe.isAgentless()) {
-      throw unsupported();
-    }
-    boolean wasAgentless = agentless;
-    agentless = true;
-    Agents.Response response = agent.put("/v1/agent/service/register?agentless", definition);
-    if (response.status() != 200 || !response.isAgentless()) {
-      agentless = wasAgentless;
-      response.requireOk();
-      leave(agent.address(), "?agentless=false", agent.timeout());
-      throw unsupported();
-    }
-  }
-
-  private static ConsulException unsupported() {
-    return ConsulException.unsupported("agentless registration");
   }
 
   /// Closes the presence last: if the deregistration fails, that still takes the instance out of
@@ -429,42 +347,37 @@ final class ServiceRegistration implements Registration {
                 return true;
               }));
     }
-    holders.forEach(address -> leave(address, "", limit));
+    holders.forEach(address -> leave(address, RegistrationMode.DEFAULT, limit));
     presence.close();
   }
 
-  private void leave(String address, String query, Duration limit) {
+  private void leave(String address, RegistrationMode from, Duration limit) {
     background.cleanUp(() -> {
-      remove(agents.at(address, limit), query);
+      remove(agents.at(address, limit), from);
       holders.remove(address);
     });
   }
 
   private void deregisterAgentless() {
     try {
-      agents.onOneAgent(
-          agentlessTimeout(),
-          agent -> {
-            if (!remove(agent, "?agentless").isAgentless()) {
-              throw unsupported();
-            }
-          });
+      agents.onOneAgent(agentlessTimeout(), agent -> remove(agent, RegistrationMode.AGENTLESS));
       agentless = false;
     } finally {
       presence.close(); // without waiting for the retries
     }
   }
 
-  private Agents.Response remove(Agents agent, String query) {
-    Agents.Response response =
-        agent.put("/v1/agent/service/deregister/" + id + query, Agents.NO_BODY);
-    if (response.status() != 404 && response.status() != REPLACED) {
-      response.requireOk();
+  private void remove(Agents agent, RegistrationMode from) {
+    try {
+      converting(() -> registrant.deregister(new JdkTransport(agent), from));
+    } catch (ConsulException e) {
+      if (e.status() != REPLACED) {
+        throw e;
+      }
     }
-    return response;
   }
 
-  private Map<String, Object> definition(String status, String notes) {
+  private JsonObject definition(String status, String notes) {
     Map<String, Object> service = new HashMap<>();
     service.put("ID", instance.id());
     service.put("Name", instance.name());
@@ -477,7 +390,7 @@ final class ServiceRegistration implements Registration {
         "Check",
         Map.of(
             "CheckID",
-            "service:" + instance.id(),
+            Registrant.checkId(instance.id()),
             "TTL",
             ttl,
             "Status",
@@ -485,12 +398,12 @@ final class ServiceRegistration implements Registration {
             "DeregisterCriticalServiceAfter",
             "10m"));
     HttpCheck http = options.httpCheck();
-    List<Map<String, Object>> checks = new ArrayList<>();
+    List<Object> checks = new ArrayList<>();
     if (http != null) {
       checks.add(definition(http));
     }
     if (!notes.isEmpty()) {
-      checks.add(carrier("CheckID", notes));
+      checks.add(registrant.carrier(notes));
     }
     if (!checks.isEmpty()) {
       service.put("Checks", checks);
@@ -504,7 +417,7 @@ final class ServiceRegistration implements Registration {
     if (!instance.region().isEmpty() || !instance.zone().isEmpty()) {
       service.put("Locality", Map.of("Region", instance.region(), "Zone", instance.zone()));
     }
-    return service;
+    return Json.object(service).fields();
   }
 
   private Map<String, Object> definition(HttpCheck check) {

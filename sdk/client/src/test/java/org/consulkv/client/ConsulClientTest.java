@@ -205,7 +205,7 @@ class ConsulClientTest {
     List<String> sent =
         List.of(
             requests.take(), requests.take(), requests.take(), requests.take(), requests.take());
-    assertThat(sent).filteredOn(request -> request.endsWith("?presence")).hasSize(1);
+    assertThat(sent).filteredOn(request -> request.endsWith("?presence=")).hasSize(1);
     assertThat(errors).isEmpty();
   }
 
@@ -224,7 +224,7 @@ class ConsulClientTest {
       presence.getResponseHeaders().add("Content-Type", Agents.NDJSON);
       presence.sendResponseHeaders(200, 0);
       presence.getResponseBody().write(new byte[16 << 20]); // fails if the client has closed
-      assertThat(requests).filteredOn(request -> request.endsWith("?presence")).hasSize(1);
+      assertThat(requests).filteredOn(request -> request.endsWith("?presence=")).hasSize(1);
     }
   }
 

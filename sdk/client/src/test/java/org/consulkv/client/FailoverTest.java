@@ -232,8 +232,8 @@ class FailoverTest {
             .register(
                 ServiceInstance.of("web", "10.0.0.7", 80), NO_DRAIN.withTtl(Duration.ofMillis(30)));
     assertThat(second.requests.take()).contains("/service/register");
-    assertThat(second.requests.take()).contains("/check/update/", "?presence");
-    assertThat(second.requests.take()).contains("/check/update/");
+    assertThat(second.requests.take()).contains("/check/pass/", "?presence");
+    assertThat(second.requests.take()).contains("/check/pass/");
     assertThat(first.requests).last().asString().contains("/service/deregister/");
     web.close();
     assertThat(second.requests.take()).contains("/service/deregister/");
@@ -270,8 +270,8 @@ class FailoverTest {
     second.agentless(200);
     Registration web = client.services().register(ServiceInstance.of("web", host, 80), RARELY);
     web.update();
-    assertThat(second.requests.take()).contains("/check/update/", "?agentless ");
-    assertThat(second.requests.take()).contains("?agentless&presence");
+    assertThat(second.requests.take()).contains("/check/pass/", "?agentless=true ");
+    assertThat(second.requests.take()).contains("?agentless=true&presence");
     web.close();
 
     assertThat(first.requests).noneMatch(request -> request.contains("/deregister/"));

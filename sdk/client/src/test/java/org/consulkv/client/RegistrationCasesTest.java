@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 @Timeout(60)
 class RegistrationCasesTest {
   private static final Map<String, String> REACTIONS =
-      Map.of("register", "register", "update", "retry", "deregister", "give up");
+      Map.of("register", "register", "pass", "retry", "deregister", "give up");
 
   private final HttpServer agent =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -55,7 +55,7 @@ class RegistrationCasesTest {
           String verb = exchange.getRequestURI().getPath().split("/", -1)[4];
           if (String.valueOf(exchange.getRequestURI().getQuery()).contains("presence")) {
             respond(exchange, 200, "", ""); // as an agent without the feature
-          } else if (verb.equals(isDefinition ? "register" : "update")
+          } else if (verb.equals(isDefinition ? "register" : "pass")
               && !hasFailed.getAndSet(true)) {
             respond(exchange, status, kind, body);
           } else {

@@ -3,6 +3,7 @@ package org.consulkv.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import org.consulkv.protocol.presence.Registrant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +22,6 @@ import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.InstanceList;
-import org.consulkv.supervisor.ServiceRegistration;
 
 /// Brings up the cluster of the demo, causes faults in it, and describes their effect.
 ///
@@ -73,7 +73,7 @@ public final class DemoCluster {
     put(agent.put("/v1/kv/app/max-connections"), "100");
     put(agent.put("/v1/kv/" + DemoSettings.PREFIX + DemoSettings.WORKERS), "4");
     for (Node web : supervisor.nodes(Role.WEB)) {
-      String check = ServiceRegistration.checkId(web.name());
+      String check = Registrant.checkId(web.name());
       Request backend = agent.put("/v1/kv/backends/" + web.name()).param("check", check);
       put(backend, Topology.HOST + ":" + web.port());
     }
@@ -114,7 +114,7 @@ public final class DemoCluster {
 
   /// Ignores other checks, such as maintenance mode, which a restart does not end.
   private boolean passesOwnChecks(Node web) {
-    String own = ServiceRegistration.checkId(web.name());
+    String own = Registrant.checkId(web.name());
     return JsonObject.objectsOf(agent.get("/v1/health/checks/web").sendOk().json()).stream()
         .filter(check -> check.text("CheckID").matches(own + "(:http)?"))
         .map(check -> check.text("Status"))

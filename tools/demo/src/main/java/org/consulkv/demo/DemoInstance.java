@@ -1,5 +1,9 @@
 package org.consulkv.demo;
 
+import org.consulkv.protocol.presence.Heartbeats;
+import org.consulkv.protocol.presence.ServiceRegistration;
+import org.consulkv.protocol.presence.Registrant;
+import org.consulkv.protocol.presence.RegistrationMode;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,9 +14,6 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.supervisor.Placement;
-import org.consulkv.supervisor.Presence;
-import org.consulkv.supervisor.ServiceRegistration;
 
 /// An instance of the service of the demo.
 ///
@@ -30,12 +31,12 @@ public record DemoInstance(String id, int port) {
   ///
   /// @throws IOException if the port cannot be bound
   public void run(Transport client, Output output) throws IOException, InterruptedException {
-    var registration = new ServiceRegistration(client, definition(), TTL, Placement.DEFAULT);
+    var registration = new ServiceRegistration(client, definition(), TTL, RegistrationMode.DEFAULT);
     var settings = new DemoSettings(client, registration, output);
     try (var interrupt = InterruptHandler.watch(Traffic.TIMEOUT.plus(DRAIN));
         var presence =
-            new Presence(
-                registration::heartbeat, () -> registration.pass(client), HEARTBEAT, output)) {
+            new Heartbeats(client.clock(),
+                registration::heartbeat, registration::pass, HEARTBEAT, output::error)) {
       String greeting = "Hello from " + id;
       HttpServer server = ControlPort.listen(port);
       server.createContext(
@@ -49,7 +50,7 @@ public record DemoInstance(String id, int port) {
           });
       server.start();
       output.print(id + " serves " + url());
-      Thread.ofPlatform().name("presence").daemon().start(presence::run);
+      Thread.ofPlatform().name("presence").daemon().start(() -> presence.run(Duration.ZERO));
       Thread following = Thread.ofVirtual().name("settings").start(settings::follow);
       interrupt.exitWith(ExitCode.OK);
       interrupt.interrupted().join();
@@ -63,12 +64,12 @@ public record DemoInstance(String id, int port) {
   private JsonObject definition() {
     JsonObject process =
         new JsonObject()
-            .put("CheckID", ServiceRegistration.checkId(id))
+            .put("CheckID", Registrant.checkId(id))
             .put("Name", "Process")
             .put("TTL", GoDuration.format(TTL));
     JsonObject http =
         new JsonObject()
-            .put("CheckID", ServiceRegistration.checkId(id) + ":http")
+            .put("CheckID", Registrant.checkId(id) + ":http")
             .put("Name", "HTTP")
             .put("HTTP", url())
             .put("Interval", "1s");

@@ -2,6 +2,7 @@ package org.consulkv.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.consulkv.protocol.presence.ServiceRegistration;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -16,7 +17,6 @@ import org.consulkv.rollout.Revision;
 import org.consulkv.rollout.Turn;
 import org.consulkv.rollout.TurnWatch;
 import org.consulkv.rollout.Waves;
-import org.consulkv.supervisor.ServiceRegistration;
 
 /// The one setting of the demo's service, its number of workers. Instances load it in waves as
 /// those of `consul services run -config` do, but without files and a second process.

@@ -2,6 +2,7 @@ package org.consulkv.rollout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.consulkv.protocol.presence.Registrant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -59,7 +60,7 @@ public record Publication(
   }
 
   public static String checkId(String serviceId) {
-    return "service:" + serviceId + ":config";
+    return Registrant.carrierId(serviceId);
   }
 
   /// Bounds a reason, because every reader of the service gets it with each list.

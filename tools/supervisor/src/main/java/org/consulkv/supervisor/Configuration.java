@@ -1,5 +1,6 @@
 package org.consulkv.supervisor;
 
+import org.consulkv.protocol.presence.ServiceRegistration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package org.consulkv.supervisor;
 
+import org.consulkv.protocol.presence.ServiceRegistration;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.RestartReason;

@@ -1,5 +1,7 @@
 package org.consulkv.supervisor;
 
+import org.consulkv.protocol.presence.Heartbeats;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +33,7 @@ public final class SupervisedService implements AutoCloseable {
   private final ServiceRegistration registration;
   private final Transport client;
   private final String agentHost;
-  private final Presence presence;
+  private final Heartbeats presence;
   private final Output output;
   private final Duration period;
   private final AtomicBoolean replaced = new AtomicBoolean();
@@ -53,7 +55,7 @@ public final class SupervisedService implements AutoCloseable {
     this.agentHost = agentHost;
     this.output = output;
     period = ttl.dividedBy(3);
-    presence = new Presence(this::heartbeat, () -> registration.pass(client), period, output);
+    presence = new Heartbeats(client.clock(), this::heartbeat, registration::pass, period, output::error);
   }
 
   /// Registers the instance as critical. An agent or cluster that is down or busy does not keep the
@@ -88,9 +90,9 @@ public final class SupervisedService implements AutoCloseable {
     return null;
   }
 
-  public void heartbeat() {
+  public boolean heartbeat() {
     try {
-      registration.heartbeat();
+      return registration.heartbeat();
     } catch (ClientError e) {
       boolean _ = giveUpIfReplaced(e);
       throw e;
@@ -146,7 +148,7 @@ public final class SupervisedService implements AutoCloseable {
             if (port != null) {
               Thread.ofPlatform().name("address").daemon().start(() -> warnAboutAddress(port));
             }
-            presence.run();
+            presence.run(Duration.ZERO);
           }
         });
   }

@@ -1,7 +1,9 @@
 package org.consulkv.cli.kv;
 
+import org.consulkv.protocol.presence.Heartbeats;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
@@ -14,7 +16,6 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
-import org.consulkv.supervisor.Presence;
 
 /// `consul kv heartbeat`.
 public final class KvHeartbeat extends ClientCommand {
@@ -55,16 +56,31 @@ public final class KvHeartbeat extends ClientCommand {
     if (every.isSet() && interval.toSeconds() < 1) {
       return terminal.fail("-every must be at least 1s");
     }
-    request(client, key).sendOk().close();
-    terminal.print("Success! Heartbeat sent for: " + key);
-    if (every.isSet()) {
-      Runnable heartbeat = () -> request(client.withTimeout(TIMEOUT), key).sendOk().close();
-      try (var _ = InterruptHandler.exitsWith(ExitCode.OK);
-          var presence = new Presence(heartbeat, () -> request(client, key), interval, terminal)) {
-        presence.run();
-      }
+    if (!every.isSet()) {
+      sendFirst(client, key, terminal);
+      return ExitCode.OK;
+    }
+    try (var _ = InterruptHandler.exitsWith(ExitCode.OK);
+        var heartbeats =
+            new Heartbeats(
+                client.clock(),
+                () -> {
+                  request(client.withTimeout(TIMEOUT), key).sendOk().close();
+                  return true;
+                },
+                () -> Optional.of(request(client, key)),
+                interval,
+                terminal::error)) {
+      heartbeats.open();
+      sendFirst(client, key, terminal);
+      heartbeats.run(interval);
     }
     return ExitCode.OK;
+  }
+
+  private void sendFirst(Client client, String key, Terminal terminal) {
+    request(client, key).sendOk().close();
+    terminal.print("Success! Heartbeat sent for: " + key);
   }
 
   private Request request(Client client, String key) {

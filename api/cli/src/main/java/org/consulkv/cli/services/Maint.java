@@ -1,5 +1,6 @@
 package org.consulkv.cli.services;
 
+import org.consulkv.protocol.presence.RegistrationMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
@@ -18,7 +19,6 @@ import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.supervisor.Placement;
 
 /// `consul maint`.
 public final class Maint extends ClientCommand {
@@ -94,15 +94,15 @@ public final class Maint extends ClientCommand {
     if (ofNode && agentless.isOn()) {
       return terminal.fail("-agentless requires -service with the ID of an instance");
     }
-    Placement placement =
-        ofNode || node.isSet() ? Placement.DEFAULT : ServiceFlags.placement(agentless);
+    RegistrationMode placement =
+        ofNode || node.isSet() ? RegistrationMode.DEFAULT : ServiceFlags.placement(agentless);
     String what = ofNode ? "node" : "service";
     Request request = request(client).param("enable", enable.isOn() ? "true" : "false");
     if (enable.isOn()) {
       request.param("reason", reason.text());
     }
     try {
-      placement.change(client, request);
+      placement.change(request);
     } catch (ClientError e) {
       String verb = enable.isOn() ? "enabling " : "disabling ";
       return terminal.fail("Error " + verb + what + " maintenance: " + e.text());
@@ -125,27 +125,27 @@ public final class Maint extends ClientCommand {
   }
 
   private int show(Client client, Terminal terminal) {
-    Placement placement = ServiceFlags.placement(agentless);
+    RegistrationMode placement = ServiceFlags.placement(agentless);
     String ownNode = NodeNames.VIRTUAL;
     try {
-      if (placement != Placement.AGENTLESS) {
+      if (placement != RegistrationMode.AGENTLESS) {
         ownNode = nameOf(client.forOneAgent(""));
       }
     } catch (ClientError e) {
       if (e.kind() != FailureKind.MISDIRECTED
-          || placement != Placement.DEFAULT
-          || !Placement.isAgentlessByDefault(client)) {
+          || placement != RegistrationMode.DEFAULT
+          || !RegistrationMode.isAgentlessByDefault(client)) {
         throw e;
       }
       terminal.error(
           "Warning: Through a load balancer, only agentless instances are listed. For a node, add"
               + " -node=NAME.");
-      placement = Placement.AGENTLESS;
+      placement = RegistrationMode.AGENTLESS;
     }
     List<JsonObject> found = checks(placement, ownNode, client);
     try {
-      if (placement == Placement.DEFAULT && Placement.isAgentlessByDefault(client)) {
-        found.addAll(checks(Placement.AGENTLESS, ownNode, client));
+      if (placement == RegistrationMode.DEFAULT && RegistrationMode.isAgentlessByDefault(client)) {
+        found.addAll(checks(RegistrationMode.AGENTLESS, ownNode, client));
       }
     } catch (ClientError e) {
       // The agent's own instances must not depend on the servers.
@@ -154,7 +154,7 @@ public final class Maint extends ClientCommand {
     return print(found, terminal);
   }
 
-  private static List<JsonObject> checks(Placement placement, String ownNode, Client client) {
+  private static List<JsonObject> checks(RegistrationMode placement, String ownNode, Client client) {
     JsonObject checks =
         placement.read(client.get("/v1/agent/checks").param("filter", IN_MAINTENANCE));
     List<JsonObject> found = new ArrayList<>();

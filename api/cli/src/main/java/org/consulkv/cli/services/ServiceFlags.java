@@ -1,5 +1,6 @@
 package org.consulkv.cli.services;
 
+import org.consulkv.protocol.presence.RegistrationMode;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.catalog.NodeMeta;
@@ -9,7 +10,6 @@ import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.supervisor.Placement;
 
 /// The flags that describe one instance of a service.
 final class ServiceFlags {
@@ -46,15 +46,15 @@ final class ServiceFlags {
             "tagged-address", "NAME=ADDRESS", "Adds a named address, such as wan=203.0.113.7:443");
   }
 
-  Placement placement() {
+  RegistrationMode placement() {
     return placement(agentless);
   }
 
-  static Placement placement(Flag agentless) {
+  static RegistrationMode placement(Flag agentless) {
     if (!agentless.isSet()) {
-      return Placement.DEFAULT;
+      return RegistrationMode.DEFAULT;
     }
-    return agentless.isOn() ? Placement.AGENTLESS : Placement.LOCAL;
+    return agentless.isOn() ? RegistrationMode.AGENTLESS : RegistrationMode.LOCAL;
   }
 
   boolean hasName() {

@@ -1,5 +1,6 @@
 package org.consulkv.cli.services;
 
+import org.consulkv.protocol.presence.RegistrationMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
@@ -13,7 +14,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.supervisor.Placement;
 
 /// `consul services deregister`.
 public final class ServicesDeregister extends OneAgentCommand {
@@ -63,12 +63,12 @@ public final class ServicesDeregister extends OneAgentCommand {
 
       for (JsonObject service :
           ServiceFile.read(file, hcl, "To remove an instance by its ID, give -id=")) {
-        ids.add(Placement.idOf(service));
+        ids.add(RegistrationMode.idOf(service));
       }
     }
     for (String service : ids) {
       try {
-        ServiceFlags.placement(agentless).change(client, Placement.deregistration(client, service));
+        ServiceFlags.placement(agentless).change(RegistrationMode.deregistration(client, service));
       } catch (ClientError e) {
         return terminal.fail(
             "Error deregistering service " + Quoting.go(service) + ": " + e.text());

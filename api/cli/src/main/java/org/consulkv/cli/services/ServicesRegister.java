@@ -1,5 +1,7 @@
 package org.consulkv.cli.services;
 
+import org.consulkv.protocol.presence.Registrant;
+import org.consulkv.protocol.presence.RegistrationMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +21,6 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.supervisor.Placement;
-import org.consulkv.supervisor.ServiceRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// `consul services register`.
@@ -93,14 +93,12 @@ public final class ServicesRegister extends OneAgentCommand {
       String shown = JsonObject.textOf(service.find("Name"));
       List<String> warnings = new ArrayList<>();
       Request request = client.put("/v1/agent/service/register");
-      Placement placement;
+      RegistrationMode placement;
       try {
         placement =
             serviceFlags
                 .placement()
-                .register(
-                    client,
-                    takeover.isOn() ? ServiceRegistration.takingOver(request) : request,
+                .register(takeover.isOn() ? Registrant.takingOver(request) : request,
                     service,
                     warnings::add);
       } catch (ClientError e) {
@@ -114,7 +112,7 @@ public final class ServicesRegister extends OneAgentCommand {
       terminal.print("Registered service: " + shown);
       warnings.forEach(it -> terminal.error("Warning: " + Quoting.go(shown) + ": " + it));
       warnAboutUrls(shown, service, terminal);
-      if (placement == Placement.AGENTLESS && Placement.idOf(service).equals(shown)) {
+      if (placement == RegistrationMode.AGENTLESS && RegistrationMode.idOf(service).equals(shown)) {
         terminal.hint(
             "The name is also the ID, which is unique in the datacenter. Give each further"
                 + " instance an ID of its own.");

@@ -1,5 +1,7 @@
 package org.consulkv.cli.services;
 
+import org.consulkv.protocol.presence.ServiceRegistration;
+import org.consulkv.protocol.presence.Registrant;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +29,6 @@ import org.consulkv.supervisor.Configuration;
 import org.consulkv.supervisor.Program;
 import org.consulkv.supervisor.Restart;
 import org.consulkv.supervisor.ServicePort;
-import org.consulkv.supervisor.ServiceRegistration;
 import org.consulkv.supervisor.SupervisedService;
 import org.jspecify.annotations.Nullable;
 
@@ -280,7 +281,7 @@ public final class ServicesRun extends OneAgentCommand {
       throw new CommandError(
           "The ID " + Quoting.go(id) + " cannot be part of a URL: give another -id");
     }
-    String checkId = ServiceRegistration.checkId(id);
+    String checkId = Registrant.checkId(id);
     List<JsonObject> checks = new ArrayList<>();
     checks.add(
         new JsonObject()
@@ -297,7 +298,7 @@ public final class ServicesRun extends OneAgentCommand {
                 .put(type, target.text())
                 .put("Interval", interval.text())
                 .put("Timeout", timeout.text())
-                .put(ServiceRegistration.GRACE_PERIOD, GoDuration.format(notNegative(grace))));
+                .put(Registrant.GRACE_PERIOD, GoDuration.format(notNegative(grace))));
       }
     });
     JsonObject weights =

@@ -2,6 +2,8 @@ package org.consulkv.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.consulkv.protocol.presence.ServiceRegistration;
+import org.consulkv.protocol.presence.RegistrationMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +15,6 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Token;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.supervisor.Placement;
-import org.consulkv.supervisor.ServiceRegistration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ class ServiceRegistrationTest {
           new Client(ClientConfig.of(agent.address())),
           new JsonObject().put("ID", "a"),
           Duration.ofMinutes(1),
-          Placement.DEFAULT);
+          RegistrationMode.DEFAULT);
 
   @AfterEach
   void close() {
@@ -43,14 +43,14 @@ class ServiceRegistrationTest {
   @Test
   void onlyHeartbeatsSayThatTheSettingMadeTheInstanceAgentless() {
     agent.on(PASS, 404, "Unknown check ID", AGENTLESS);
-    registration.register();
+    registration.heartbeat();
     registration.heartbeat();
     assertThat(agent.requests()).containsExactly(DEFINITION, PASS, DEFINITION);
   }
 
   @Test
   void registersANewTokenWithoutEndingTheMaintenanceMode(@TempDir Path folder) throws IOException {
-    agent.otherwise(200, "");
+    agent.on(PASS, 200, "", AGENTLESS).otherwise(200, "");
     Path file = folder.resolve("token");
     var rotating =
         new ServiceRegistration(
@@ -58,8 +58,8 @@ class ServiceRegistrationTest {
                 .withToken(Token.inFile(file.toString(), "old")),
             new JsonObject().put("ID", "a"),
             Duration.ofMinutes(1),
-            Placement.DEFAULT);
-    rotating.register();
+            RegistrationMode.DEFAULT);
+    rotating.heartbeat();
     Files.writeString(file, "new");
     rotating.heartbeat();
     assertThat(agent.requests())
@@ -81,8 +81,8 @@ class ServiceRegistrationTest {
               new Client(ClientConfig.of(consul.address())),
               service,
               Duration.ofMinutes(1),
-              Placement.DEFAULT)
-          .register();
+              RegistrationMode.DEFAULT)
+          .heartbeat();
 
       assertThat(consul.requests()).last().isEqualTo(REGISTER + " {\"ID\":\"a\",\"Checks\":[{}]}");
     }
@@ -90,9 +90,9 @@ class ServiceRegistrationTest {
 
   @Test
   void repeatsTheDeregistrationOfAnAgentlessInstance() {
-    agent.onBytes(DEREGISTER, "").on(DEREGISTER, 500, "No cluster leader").on(DEREGISTER, 200, "");
+    agent.onBytes(DEREGISTER, "").on(DEREGISTER, 500, "No cluster leader").on(DEREGISTER, 200, "", AGENTLESS);
     var failures = new AtomicInteger();
-    registration.register();
+    registration.heartbeat();
     registration.deregister(failures::incrementAndGet);
     assertThat(agent.requests()).containsExactly(DEFINITION, DEREGISTER, DEREGISTER, DEREGISTER);
     assertThat(failures).hasValue(2);

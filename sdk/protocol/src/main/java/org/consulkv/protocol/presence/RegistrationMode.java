@@ -1,11 +1,11 @@
-package org.consulkv.supervisor;
+package org.consulkv.protocol.presence;
 
 import java.util.function.Consumer;
-import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -14,15 +14,25 @@ import org.consulkv.protocol.json.JsonObject;
 /// An agent without agentless registration ignores the parameter, and would change its local
 /// instance with the same ID. So [#AGENTLESS] asks the agent before each change. It also checks the
 /// response, because a load balancer may send the two requests to different agents.
-public enum Placement {
+public enum RegistrationMode {
   /// The agent decides by its setting.
   DEFAULT,
   LOCAL,
   AGENTLESS;
 
   /// Returns the state that has handled a request.
-  static Placement of(Response response) {
+  static RegistrationMode of(Response response) {
     return response.header("X-Consul-Agentless").equals("true") ? AGENTLESS : LOCAL;
+  }
+
+  boolean isHonoredBy(Response response) {
+    return this != AGENTLESS || of(response) == AGENTLESS;
+  }
+
+  void requireHonoredBy(Response response, String outcome) {
+    if (!isHonoredBy(response)) {
+      throw unsupported(outcome);
+    }
   }
 
   Request addTo(Request request) {
@@ -31,14 +41,11 @@ public enum Placement {
   }
 
   /// Registers an instance, and returns where it is.
-  public Placement register(Transport client, Request registration, JsonObject service) {
-    return register(client, registration, service, _ -> {});
-  }
-
+  ///
   /// @param warnings gets each warning of the agent
-  public Placement register(
-      Transport client, Request registration, JsonObject service, Consumer<String> warnings) {
-    Placement actual = sendOk(client, registration.jsonBody(service), warnings);
+  public RegistrationMode register(Request registration, JsonObject service, Consumer<String> warnings) {
+    Transport client = registration.transport();
+    RegistrationMode actual = sendOk(registration.jsonBody(service), warnings);
     if (this == AGENTLESS && actual != AGENTLESS) {
       String id = idOf(service);
       try {
@@ -53,8 +60,8 @@ public enum Placement {
   }
 
   /// Sends a change of an existing instance.
-  public void change(Transport client, Request request) {
-    if (sendOk(client, request, _ -> {}) != AGENTLESS && this == AGENTLESS) {
+  public void change(Request request) {
+    if (sendOk(request, warning -> {}) != AGENTLESS && this == AGENTLESS) {
       throw unsupported("It has changed its local instance instead");
     }
   }
@@ -62,9 +69,7 @@ public enum Placement {
   /// Returns the JSON object that a read returns.
   public JsonObject read(Request request) {
     try (Response response = addTo(request).sendOk()) {
-      if (this == AGENTLESS && of(response) != AGENTLESS) {
-        throw unsupported("Nothing was read");
-      }
+      requireHonoredBy(response, "Nothing was read");
       return response.object();
     }
   }
@@ -78,9 +83,9 @@ public enum Placement {
     return id.isEmpty() ? JsonObject.textOf(service.find("Name")) : id;
   }
 
-  private Placement sendOk(Transport client, Request request, Consumer<String> warnings) {
+  private RegistrationMode sendOk(Request request, Consumer<String> warnings) {
     if (this == AGENTLESS) {
-      requireSupport(client);
+      requireSupport(request.transport());
     }
     try (Response response = addTo(request).sendOk()) {
       response.headers("X-Consul-Warning").forEach(warnings);
@@ -100,11 +105,16 @@ public enum Placement {
   }
 
   /// Looks up an ID that no instance has, which needs no permission.
-  private Placement ofUnknownId(Transport client) {
-    try (Response response = addTo(client.get("/v1/agent/service/" + NodeNames.VIRTUAL)).send()) {
+  private RegistrationMode ofUnknownId(Transport client) {
+    try (Response response = addTo(client.get("/v1/agent/service/_agentless")).send()) {
       response.expect(200, 404);
       return of(response);
     }
+  }
+
+  /// Whether the error says that the agent lacks [#AGENTLESS]. No response has this status and kind.
+  public static boolean isUnsupported(ClientError error) {
+    return error.status() == 400 && error.kind() == FailureKind.OTHER;
   }
 
   private static ClientError unsupported(String outcome) {

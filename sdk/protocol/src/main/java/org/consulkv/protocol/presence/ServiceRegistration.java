@@ -1,0 +1,258 @@
+package org.consulkv.protocol.presence;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.json.JsonObject;
+
+/// One instance with a TTL check, which the agent or the cluster may lose at any time. All requests
+/// of its [Registrant] go through one transport.
+///
+/// Threading: guarded by its own lock, which is held during requests, so that a heartbeat cannot
+/// register the instance again after [#deregister], nor make it pass after [#reportFailure].
+public final class ServiceRegistration {
+  /// More than the two seconds for which an agent waits for its servers.
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// No agent removes an agentless instance before it has been critical for minutes.
+  private static final Duration FINAL_RETRIES = Duration.ofSeconds(8);
+
+  private final Lock lock = new ReentrantLock();
+  private final Transport client;
+  private final JsonObject service;
+  private final String id;
+  private final Duration ttl;
+  private final Registrant registrant;
+  private volatile boolean registered;
+  private boolean ended;
+
+  /// Whether the last check of the definition is the [carrier][Registrant#carrier].
+  private boolean hasCarrier;
+
+  /// @param service has an `ID`, and a first check with the [Registrant#checkId] and this TTL
+  public ServiceRegistration(
+      Transport client, JsonObject service, Duration ttl, RegistrationMode requested) {
+    this.client = client;
+    this.service = service;
+    this.ttl = ttl;
+    id = RegistrationMode.idOf(service);
+    registrant = new Registrant(id, Registrant.micros(client.clock()), requested);
+  }
+
+  /// Sends the definition. A new instance is critical, and an existing one may keep its status.
+  private void register() {
+    registered = false;
+    define(true);
+  }
+
+  /// @param replacesChecks whether other checks of the instance go, including its maintenance mode
+  private void define(boolean replacesChecks) {
+    try {
+      registrant.define(registration(replacesChecks), service);
+    } catch (ClientError e) {
+      if (e.kind() != FailureKind.UNKNOWN_FIELD) {
+        throw e;
+      }
+      // HashiCorp Consul has no grace periods, and no activity log that would need them.
+      service.objects("Checks").forEach(check -> check.remove(Registrant.GRACE_PERIOD));
+      registrant.define(registration(replacesChecks), service);
+    }
+    registered = true;
+  }
+
+  private Request registration(boolean replacesChecks) {
+    Request request = Registrant.registration(client.withTimeout(TIMEOUT));
+    request.paramIf(replacesChecks, "replace-existing-checks", "true");
+    return request;
+  }
+
+  /// Registers the instance as critical, whatever status a former process has left, or renews its
+  /// TTL.
+  ///
+  /// @param reason the output of the check
+  public void keepCritical(String reason) {
+    change(() -> {
+      if (!registered || !registrant.isKnown(fail(reason))) {
+        sendCritical(reason);
+      }
+    });
+  }
+
+  /// The registration also ends the presence request, whose loss would replace the reason. The
+  /// reason comes last, because only then does the expiry of the TTL repeat it.
+  private void sendCritical(String reason) {
+    register();
+    fail(reason).sendOk().close();
+  }
+
+  private Request fail(String reason) {
+    return registrant.heartbeat(limited(), false).param("note", reason);
+  }
+
+  /// Ends the heartbeats for good, and leaves the instance critical.
+  ///
+  /// @param failed called after each attempt that has failed
+  public void reportFailure(String reason, Runnable failed) {
+    end(
+        () -> {
+          if (registered) {
+            registered = registrant.isKnown(fail(reason));
+          }
+          // An agent delays a new output of a check that was critical already, but no new notes.
+          // The leader delays nothing, and would restart a changed check: a second failure.
+          if (!isAgentless()) {
+            service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
+          }
+          sendCritical(reason);
+        },
+        failed);
+  }
+
+  /// Makes the instance passing. Registers it instead if the agent does not have it, and also if
+  /// the token has changed.
+  ///
+  /// @return false if it has registered the instance
+  public boolean heartbeat() {
+    return locked(() -> {
+      requireNotEnded();
+      if (!registered || !registrant.isKnown(registrant.heartbeat(limited(), true))) {
+        register();
+      } else if (registrant.hasNewToken(client)
+          || (hasCarrier && !registrant.renewCarrier(limited()))) {
+        define(false);
+      } else {
+        return true;
+      }
+      return false;
+    });
+  }
+
+  /// Creates the request of a heartbeat, without a timeout; empty unless the instance is registered.
+  public Optional<Request> pass() {
+    return registered ? Optional.of(registrant.heartbeat(client, true)) : Optional.empty();
+  }
+
+  /// The name of the service.
+  public String name() {
+    return JsonObject.textOf(service.find("Name"));
+  }
+
+  /// Adds the [carrier][Registrant#carrier] to the definition, or replaces it there. Call it before
+  /// the first registration.
+  public void addPublication(String notes) {
+    change(() -> {
+      List<JsonObject> checks = new ArrayList<>(service.objects("Checks"));
+      if (hasCarrier) {
+        checks.remove(checks.size() - 1);
+      }
+      checks.add(registrant.carrier(notes));
+      service.put("Checks", checks);
+      hasCarrier = true;
+    });
+  }
+
+  /// Replaces the notes of the carrier, also in the definition for a later registration.
+  public void publish(String notes) {
+    change(() -> {
+      addPublication(notes);
+      registrant.publish(limited(), notes);
+    });
+  }
+
+  /// Returns the checks of the instance as its agent has them, including its maintenance mode.
+  public List<JsonObject> checks() {
+    String filter = "ServiceID == " + JsonWriter.compact(id);
+    JsonObject checks =
+        registrant.mode().read(limited().get("/v1/agent/checks").param("filter", filter));
+    return checks.names().stream().map(checks::object).toList();
+  }
+
+  public void setMaintenance(boolean isOn, String reason) {
+    Request request =
+        limited()
+            .put("/v1/agent/service/maintenance/" + PercentEncoding.segment(id))
+            .param("enable", Boolean.toString(isOn));
+    request.paramIfGiven("reason", reason);
+    change(() -> registrant.addressed(request).sendOk().close());
+  }
+
+  /// False until the first registration if only the agent's setting makes the instance agentless.
+  public boolean isAgentless() {
+    return registrant.mode() == RegistrationMode.AGENTLESS;
+  }
+
+  /// Returns the address that the catalog has for the instance; empty unless it is agentless.
+  public Optional<String> agentlessAddress() {
+    if (!isAgentless()) {
+      return Optional.empty();
+    }
+    Request request =
+        client
+            .forHints()
+            .withTimeout(TIMEOUT)
+            .get("/v1/agent/service/" + PercentEncoding.segment(id));
+    return Optional.of(RegistrationMode.AGENTLESS.read(request).text("Address"));
+  }
+
+  /// Removes the instance for good. It may be repeated.
+  ///
+  /// @param failed called after each attempt that has failed
+  public void deregister(Runnable failed) {
+    end(() -> registrant.deregister(limited(), registrant.mode()), failed);
+  }
+
+  private void end(Runnable lastRequest, Runnable failed) {
+    Supplier<Boolean> attempt =
+        () -> {
+          try {
+            lastRequest.run();
+            return true;
+          } catch (ClientError e) {
+            failed.run();
+            throw e;
+          }
+        };
+    locked(() -> {
+      ended = true;
+      return Retries.during(client, isAgentless() ? FINAL_RETRIES : Duration.ZERO, attempt);
+    });
+  }
+
+  private void change(Runnable requests) {
+    locked(() -> {
+      requireNotEnded();
+      requests.run();
+      return true;
+    });
+  }
+
+  private boolean locked(Supplier<Boolean> requests) {
+    lock.lock();
+    try {
+      return requests.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void requireNotEnded() {
+    if (ended) {
+      throw new ClientError("the instance has ended");
+    }
+  }
+
+  private Transport limited() {
+    return client.withTimeout(isAgentless() ? Registrant.agentlessTimeout(ttl, TIMEOUT) : TIMEOUT);
+  }
+}
