@@ -26,7 +26,7 @@ final class Json {
     this.value = value;
   }
 
-  static Json object(Map<String, Json> fields) {
+  static Json object(Map<String, ?> fields) {
     return new Json(plain(fields));
   }
 

@@ -270,7 +270,7 @@ class FailoverTest {
     second.agentless(200);
     Registration web = client.services().register(ServiceInstance.of("web", host, 80), RARELY);
     web.update();
-    assertThat(second.requests.take()).contains("/check/pass/", "?agentless=true ");
+    assertThat(second.requests.take()).contains("/check/pass/").endsWith("?agentless=true");
     assertThat(second.requests.take()).contains("?agentless=true&presence");
     web.close();
 
