@@ -22,7 +22,6 @@ import org.consulkv.protocol.presence.Presence;
 import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.protocol.presence.RegistrationMode;
 
-
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
 ///
 /// One task does everything, in this order: it asks the application for its health, sends a

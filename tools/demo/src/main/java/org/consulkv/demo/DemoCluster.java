@@ -3,7 +3,6 @@ package org.consulkv.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import org.consulkv.protocol.presence.Registrant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +19,7 @@ import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.InstanceList;
 

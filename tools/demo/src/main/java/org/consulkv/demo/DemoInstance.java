@@ -1,9 +1,5 @@
 package org.consulkv.demo;
 
-import org.consulkv.protocol.presence.Heartbeats;
-import org.consulkv.protocol.presence.ServiceRegistration;
-import org.consulkv.protocol.presence.Registrant;
-import org.consulkv.protocol.presence.RegistrationMode;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +10,10 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Heartbeats;
+import org.consulkv.protocol.presence.Registrant;
+import org.consulkv.protocol.presence.RegistrationMode;
+import org.consulkv.protocol.presence.ServiceRegistration;
 
 /// An instance of the service of the demo.
 ///
@@ -35,8 +35,12 @@ public record DemoInstance(String id, int port) {
     var settings = new DemoSettings(client, registration, output);
     try (var interrupt = InterruptHandler.watch(Traffic.TIMEOUT.plus(DRAIN));
         var presence =
-            new Heartbeats(client.clock(),
-                registration::heartbeat, registration::pass, HEARTBEAT, output::error)) {
+            new Heartbeats(
+                client.clock(),
+                registration::heartbeat,
+                registration::pass,
+                HEARTBEAT,
+                output::error)) {
       String greeting = "Hello from " + id;
       HttpServer server = ControlPort.listen(port);
       server.createContext(

@@ -2,7 +2,6 @@ package org.consulkv.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.protocol.presence.ServiceRegistration;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -11,6 +10,7 @@ import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;

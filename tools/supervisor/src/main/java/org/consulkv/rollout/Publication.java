@@ -2,7 +2,6 @@ package org.consulkv.rollout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.protocol.presence.Registrant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,6 +9,7 @@ import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.presence.Registrant;
 import org.jspecify.annotations.Nullable;
 
 /// The state of an instance's configuration, as it publishes it to others.

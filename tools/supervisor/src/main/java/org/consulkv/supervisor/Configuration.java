@@ -1,6 +1,5 @@
 package org.consulkv.supervisor;
 
-import org.consulkv.protocol.presence.ServiceRegistration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +24,7 @@ import org.consulkv.process.SignalRelay;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.consulkv.rollout.Waves;

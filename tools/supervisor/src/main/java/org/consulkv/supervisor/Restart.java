@@ -1,11 +1,11 @@
 package org.consulkv.supervisor;
 
-import org.consulkv.protocol.presence.ServiceRegistration;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.rollout.Instance;
 import org.jspecify.annotations.Nullable;
 

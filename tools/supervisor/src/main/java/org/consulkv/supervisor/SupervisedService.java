@@ -1,7 +1,5 @@
 package org.consulkv.supervisor;
 
-import org.consulkv.protocol.presence.Heartbeats;
-import org.consulkv.protocol.presence.ServiceRegistration;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,6 +12,8 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.presence.Heartbeats;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.protocol.retry.Retries;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,8 @@ public final class SupervisedService implements AutoCloseable {
     this.agentHost = agentHost;
     this.output = output;
     period = ttl.dividedBy(3);
-    presence = new Heartbeats(client.clock(), this::heartbeat, registration::pass, period, output::error);
+    presence =
+        new Heartbeats(client.clock(), this::heartbeat, registration::pass, period, output::error);
   }
 
   /// Registers the instance as critical. An agent or cluster that is down or busy does not keep the

@@ -1,6 +1,5 @@
 package org.consulkv.cli.kv;
 
-import org.consulkv.protocol.presence.Heartbeats;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.presence.Heartbeats;
 
 /// `consul kv heartbeat`.
 public final class KvHeartbeat extends ClientCommand {

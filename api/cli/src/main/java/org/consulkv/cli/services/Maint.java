@@ -1,6 +1,5 @@
 package org.consulkv.cli.services;
 
-import org.consulkv.protocol.presence.RegistrationMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
@@ -19,6 +18,7 @@ import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.RegistrationMode;
 
 /// `consul maint`.
 public final class Maint extends ClientCommand {
@@ -154,7 +154,8 @@ public final class Maint extends ClientCommand {
     return print(found, terminal);
   }
 
-  private static List<JsonObject> checks(RegistrationMode placement, String ownNode, Client client) {
+  private static List<JsonObject> checks(
+      RegistrationMode placement, String ownNode, Client client) {
     JsonObject checks =
         placement.read(client.get("/v1/agent/checks").param("filter", IN_MAINTENANCE));
     List<JsonObject> found = new ArrayList<>();

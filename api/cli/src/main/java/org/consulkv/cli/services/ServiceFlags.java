@@ -1,6 +1,5 @@
 package org.consulkv.cli.services;
 
-import org.consulkv.protocol.presence.RegistrationMode;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.catalog.NodeMeta;
@@ -10,6 +9,7 @@ import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.RegistrationMode;
 
 /// The flags that describe one instance of a service.
 final class ServiceFlags {

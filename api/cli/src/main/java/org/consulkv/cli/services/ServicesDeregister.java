@@ -1,6 +1,5 @@
 package org.consulkv.cli.services;
 
-import org.consulkv.protocol.presence.RegistrationMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
@@ -14,6 +13,7 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.RegistrationMode;
 
 /// `consul services deregister`.
 public final class ServicesDeregister extends OneAgentCommand {

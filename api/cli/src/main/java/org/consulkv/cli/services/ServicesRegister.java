@@ -1,7 +1,5 @@
 package org.consulkv.cli.services;
 
-import org.consulkv.protocol.presence.Registrant;
-import org.consulkv.protocol.presence.RegistrationMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +19,8 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Registrant;
+import org.consulkv.protocol.presence.RegistrationMode;
 import org.jspecify.annotations.Nullable;
 
 /// `consul services register`.
@@ -98,7 +98,8 @@ public final class ServicesRegister extends OneAgentCommand {
         placement =
             serviceFlags
                 .placement()
-                .register(takeover.isOn() ? Registrant.takingOver(request) : request,
+                .register(
+                    takeover.isOn() ? Registrant.takingOver(request) : request,
                     service,
                     warnings::add);
       } catch (ClientError e) {

@@ -1,7 +1,5 @@
 package org.consulkv.cli.services;
 
-import org.consulkv.protocol.presence.ServiceRegistration;
-import org.consulkv.protocol.presence.Registrant;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +23,8 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.SignalRelay;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Registrant;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.supervisor.Configuration;
 import org.consulkv.supervisor.Program;
 import org.consulkv.supervisor.Restart;

@@ -2,8 +2,6 @@ package org.consulkv.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.protocol.presence.ServiceRegistration;
-import org.consulkv.protocol.presence.RegistrationMode;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.time.Duration;
@@ -14,6 +12,8 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.RegistrationMode;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.supervisor.SupervisedService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,8 @@ class RegistrationCasesTest {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   private final SupervisedService service =
       new SupervisedService(
-          new ServiceRegistration(client, new JsonObject().put("ID", "a"), TTL, RegistrationMode.DEFAULT),
+          new ServiceRegistration(
+              client, new JsonObject().put("ID", "a"), TTL, RegistrationMode.DEFAULT),
           client,
           "localhost",
           TTL,

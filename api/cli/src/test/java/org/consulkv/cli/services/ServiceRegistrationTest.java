@@ -2,8 +2,6 @@ package org.consulkv.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.protocol.presence.ServiceRegistration;
-import org.consulkv.protocol.presence.RegistrationMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +13,8 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Token;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.RegistrationMode;
+import org.consulkv.protocol.presence.ServiceRegistration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +90,10 @@ class ServiceRegistrationTest {
 
   @Test
   void repeatsTheDeregistrationOfAnAgentlessInstance() {
-    agent.onBytes(DEREGISTER, "").on(DEREGISTER, 500, "No cluster leader").on(DEREGISTER, 200, "", AGENTLESS);
+    agent
+        .onBytes(DEREGISTER, "")
+        .on(DEREGISTER, 500, "No cluster leader")
+        .on(DEREGISTER, 200, "", AGENTLESS);
     var failures = new AtomicInteger();
     registration.heartbeat();
     registration.deregister(failures::incrementAndGet);

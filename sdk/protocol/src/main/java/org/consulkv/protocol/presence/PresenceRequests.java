@@ -57,7 +57,8 @@ final class PresenceRequests<C> {
     Open old = requests.get(call);
     if (old != null) {
       long acceptedNanos = old.phase == Phase.SENT ? nowNanos : old.acceptedNanos;
-      requests.put(call, new Open(old.agent, Phase.ACCEPTED, old.sentNanos, acceptedNanos, nowNanos));
+      requests.put(
+          call, new Open(old.agent, Phase.ACCEPTED, old.sentNanos, acceptedNanos, nowNanos));
     }
   }
 
@@ -90,7 +91,9 @@ final class PresenceRequests<C> {
       if (newer.stream()
           .filter(it -> it.phase == Phase.ACCEPTED)
           .anyMatch(it ->
-              agentless ? old.precedes(it) || old.isSilent(nowNanos) : old.agent.equals(it.agent))) {
+              agentless
+                  ? old.precedes(it) || old.isSilent(nowNanos)
+                  : old.agent.equals(it.agent))) {
         superseded.add(call);
       }
     }

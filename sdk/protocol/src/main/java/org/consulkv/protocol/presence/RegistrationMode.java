@@ -2,10 +2,10 @@ package org.consulkv.protocol.presence;
 
 import java.util.function.Consumer;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
-import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -43,7 +43,8 @@ public enum RegistrationMode {
   /// Registers an instance, and returns where it is.
   ///
   /// @param warnings gets each warning of the agent
-  public RegistrationMode register(Request registration, JsonObject service, Consumer<String> warnings) {
+  public RegistrationMode register(
+      Request registration, JsonObject service, Consumer<String> warnings) {
     Transport client = registration.transport();
     RegistrationMode actual = sendOk(registration.jsonBody(service), warnings);
     if (this == AGENTLESS && actual != AGENTLESS) {
@@ -112,7 +113,8 @@ public enum RegistrationMode {
     }
   }
 
-  /// Whether the error says that the agent lacks [#AGENTLESS]. No response has this status and kind.
+  /// Whether the error says that the agent lacks [#AGENTLESS]. No response has this status and
+  /// kind.
   public static boolean isUnsupported(ClientError error) {
     return error.status() == 400 && error.kind() == FailureKind.OTHER;
   }

@@ -12,9 +12,9 @@ import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.Retries;
-import org.consulkv.protocol.json.JsonObject;
 
 /// One instance with a TTL check, which the agent or the cluster may lose at any time. All requests
 /// of its [Registrant] go through one transport.
@@ -138,7 +138,8 @@ public final class ServiceRegistration {
     });
   }
 
-  /// Creates the request of a heartbeat, without a timeout; empty unless the instance is registered.
+  /// Creates the request of a heartbeat, without a timeout; empty unless the instance is
+  /// registered.
   public Optional<Request> pass() {
     return registered ? Optional.of(registrant.heartbeat(client, true)) : Optional.empty();
   }
