@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.protocol.http.BlockingQuery;
@@ -27,8 +28,8 @@ import org.consulkv.simulator.workload.Caller;
 
 /// Carries the requests of a real client to simulated agents, each on a connection of its own.
 ///
-/// @param agents chooses the agent for each request, as a load balancer does
-public record SimulatedTransport(Caller caller, Supplier<Node> agents, Duration timeout)
+/// @param calls sends each request to an agent
+public record SimulatedTransport(Caller caller, Function<org.consulkv.simulator.http.Request, HttpCall> calls, Duration timeout)
     implements Transport {
   /// Stands for no timeout.
   private static final Duration ENDLESS = Duration.ofDays(1);
@@ -37,14 +38,18 @@ public record SimulatedTransport(Caller caller, Supplier<Node> agents, Duration 
     this(caller, agents, ENDLESS);
   }
 
+  /// @param agents chooses the agent for each request, as a load balancer does
+  public SimulatedTransport(Caller caller, Supplier<Node> agents, Duration timeout) {
+    this(caller, request -> caller.open(agents.get(), request), timeout);
+  }
+
   @Override
   public Response send(Request request) {
     var headers = new TreeMap<String, String>();
     request.headers().forEach((name, values) -> headers.put(name, values.getFirst()));
     Bytes body = Bytes.owning(Objects.requireNonNullElse(request.body(), new byte[0]));
     HttpCall call =
-        caller.open(
-            agents.get(),
+        calls.apply(
             new org.consulkv.simulator.http.Request(
                 request.method(), request.pathAndQuery(), headers, body));
     BlockingQuery query = request.blocking();
@@ -76,7 +81,7 @@ public record SimulatedTransport(Caller caller, Supplier<Node> agents, Duration 
 
   @Override
   public SimulatedTransport withTimeout(Duration limit) {
-    return new SimulatedTransport(caller, agents, limit);
+    return new SimulatedTransport(caller, calls, limit);
   }
 
   /// Threading: confined to the simulation's thread.

@@ -24,7 +24,7 @@ public record Reply(int status, String headerLines, Bytes body) {
   private static final int EXCERPT_CHARS = 160;
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  static Reply none(int status, String reason) {
+  public static Reply none(int status, String reason) {
     return new Reply(status, "", Bytes.utf8(reason));
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.simulator.workload.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +9,9 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.simulator.client.SimulatedTransport;
 import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.cluster.SimulatedCluster;
@@ -36,9 +40,9 @@ abstract class Follower {
 
   final Caller caller;
   final CommittedStates states;
+  final Duration wait;
 
   private final LeaderContact contact;
-  private final Duration wait;
   private final BooleanSupplier isStopping;
   private Node agent;
   private @Nullable HttpCall call;
@@ -174,6 +178,24 @@ abstract class Follower {
     }
   }
 
+  /// Lets a protocol of our own clients send one request, and returns what that returns.
+  final Reply through(UnaryOperator<Request> headers, Protocol protocol) {
+    try {
+      return protocol.run(
+          new SimulatedTransport(caller, request -> open(headers.apply(request)), GRACE));
+    } catch (ClientError e) {
+      return Reply.none(e.status() > 0 ? e.status() : Reply.LOST, e.text());
+    } catch (IOException | InterruptedException e) {
+      return Reply.none(Reply.LOST, e.toString());
+    } finally {
+      call = null;
+    }
+  }
+
+  interface Protocol {
+    Reply run(Transport transport) throws IOException, InterruptedException;
+  }
+
   private void readEvents(HttpCall open, Consumer<JsonNode> handler) {
     Duration silence = wait.multipliedBy(3);
     var unread = new StringBuilder();
@@ -190,10 +212,16 @@ abstract class Follower {
   }
 
   private HttpCall open(String target, UnaryOperator<Request> headers) {
+    return open(headers.apply(Request.get(target + "wait=" + wait.toSeconds() + "s")));
+  }
+
+  private HttpCall open(Request request) {
     openedNanos = now();
     askedProcess = agent.process();
-    call =
-        caller.open(agent, headers.apply(Request.get(target + "wait=" + wait.toSeconds() + "s")));
+    call = caller.open(agent, request);
+    if (hasEnded) {
+      call.close();
+    }
     return call;
   }
 

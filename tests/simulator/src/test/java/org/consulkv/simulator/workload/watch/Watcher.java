@@ -1,12 +1,25 @@
 package org.consulkv.simulator.workload.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.watch.ChangeFeed;
+import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
@@ -34,6 +47,10 @@ import org.jspecify.annotations.Nullable;
 /// A stream of changes keeps a copy, which is a result after `sync` and after each group. If the
 /// stream promises every change, no state between two groups may have other rows.
 ///
+/// Half of the blocking queries and streams of changes run [QueryCursor] and [ChangeFeed], as our
+/// clients do. The others stand for other programs, which always wait long, keep their index after
+/// a failure, and resume within a group.
+///
 /// Threading: confined to the simulation's thread.
 final class Watcher extends Follower {
   /// After this time without contact, a server counts as having no leader.
@@ -43,6 +60,9 @@ final class Watcher extends Follower {
   private final Access access;
   private final Mode mode;
   private final Style style;
+  private final boolean isOurClient;
+  private final QueryCursor cursor = new QueryCursor();
+  private final ChangeFeed feed = new ChangeFeed(wait);
 
   /// The last result; null before the first.
   private @Nullable Content held;
@@ -61,6 +81,9 @@ final class Watcher extends Follower {
 
   /// The index of the next blocking query; 0 for none.
   private long index;
+
+  /// Whether the present request is a blocking query.
+  private boolean blocks;
 
   private String lastId = "";
   private final Map<String, String> copy = new TreeMap<>();
@@ -92,6 +115,8 @@ final class Watcher extends Follower {
     this.query = query;
     this.access = access;
     style = chooseStyle();
+    isOurClient =
+        (style == Style.BLOCKING_QUERIES || style == Style.STREAM_OF_CHANGES) && random().chance(0.5);
     mode = Mode.choose(random(), query.isCacheable() && style != Style.STREAM_OF_CHANGES);
   }
 
@@ -102,6 +127,7 @@ final class Watcher extends Follower {
     this.access = access;
     this.mode = mode;
     style = Style.READS;
+    isOurClient = false;
   }
 
   private Style chooseStyle() {
@@ -130,11 +156,12 @@ final class Watcher extends Follower {
   }
 
   private boolean read() {
-    boolean blocks = style == Style.BLOCKING_QUERIES && index > 0;
+    String target = query.target() + mode.parameters;
+    blocks = style == Style.BLOCKING_QUERIES && index > 0;
     Reply reply =
-        poll(
-            query.target() + mode.parameters + (blocks ? "index=" + index + "&" : ""),
-            access::authorize);
+        isOurClient
+            ? through(access::authorize, transport -> sendQuery(transport, target))
+            : poll(target + (blocks ? "index=" + index + "&" : ""), access::authorize);
     if (!reply.isOk() && reply.status() != 404) {
       failed(reply.status());
       return false;
@@ -150,6 +177,53 @@ final class Watcher extends Follower {
     judge(result, reply.index(), isLeaderless && !blocks);
     index = reply.index() < index ? 0 : reply.index();
     return true;
+  }
+
+  private Reply sendQuery(Transport transport, String target) throws InterruptedException {
+    Response response = cursor.send(transport.get(withoutSeparator(target)), wait);
+    blocks = response.request().blocking() != null;
+    String headers = String.join("\n", response.headerLines()) + "\n";
+    return new Reply(response.status(), headers, Bytes.owning(response.bytes()));
+  }
+
+  private static String withoutSeparator(String target) {
+    return target.substring(0, target.length() - 1);
+  }
+
+  /// Ends only by throwing.
+  private Reply readGroups(Transport transport, String target)
+      throws IOException, InterruptedException {
+    try (Response response = feed.resuming(transport.get(withoutSeparator(target))).send()) {
+      feed.open(response);
+      while (true) {
+        var group = new Events();
+        if (feed.read(group).isPresent()) {
+          group.events.forEach(this::handle);
+          feed.acknowledge();
+        }
+      }
+    }
+  }
+
+  /// Sometimes loses its connection, also within a group.
+  private final class Events implements ChangeFeed.Group {
+    private final List<JsonNode> events = new ArrayList<>();
+
+    @Override
+    public JsonObject parse(InputStream line) throws IOException {
+      var event = (JsonObject) Objects.requireNonNull(JsonReader.read(line.readAllBytes()));
+      if (event.text("Type").equals("error")) {
+        handle(Reply.json(JsonWriter.compact(event)));
+      } else if (random().chance(0.02)) {
+        throw new IOException("the connection is lost");
+      }
+      return event;
+    }
+
+    @Override
+    public void add(JsonObject event) {
+      events.add(Reply.json(JsonWriter.compact(event)));
+    }
   }
 
   private static boolean isLeaderless(Reply reply) {
@@ -169,6 +243,7 @@ final class Watcher extends Follower {
       }
       index = 0;
       lastId = "";
+      feed.reset();
     } else {
       check(isTemporary(status), "gets status " + status);
     }
@@ -182,12 +257,11 @@ final class Watcher extends Follower {
       caller.world().reached(WatchSituation.STREAM_RESUMED_WITHIN_A_GROUP);
     }
     boolean asksForChanges = style == Style.STREAM_OF_CHANGES && query instanceof Query.Instances;
+    String target = query.target() + mode.parameters + (asksForChanges ? "changes&" : "");
     Reply head =
-        stream(
-            query.target() + mode.parameters + (asksForChanges ? "changes&" : ""),
-            access::authorize,
-            lastId,
-            this::handle);
+        isOurClient
+            ? through(access::authorize, transport -> readGroups(transport, target))
+            : stream(target, access::authorize, lastId, this::handle);
     if (!head.isOk()) {
       failed(head.status());
     }
