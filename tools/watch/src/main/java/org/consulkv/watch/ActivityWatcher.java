@@ -94,6 +94,8 @@ public final class ActivityWatcher {
         handled = page;
         if (page.hasMore()) {
           cursor.reset();
+        } else if (!page.rows().isEmpty()) {
+          cursor.resultChanged();
         }
         startsLate &= page.hasMore();
         failure = "";

@@ -74,8 +74,8 @@ class ActivityWatcherTest {
     agent
         .on(START, 200, page(4, GAP, 4), INDEX)
         .on(after(4, true), 200, page(6, "", 5, 6), INDEX)
-        .on(after(6, true).replace("5000ms", "60000ms"), 200, page(7, ""), INDEX)
-        .on(after(7, true), 500, "No cluster leader")
+        .on(after(6, true), 200, page(7, ""), INDEX)
+        .on(after(7, true).replace("5000ms", "60000ms"), 500, "No cluster leader")
         .on(after(7, false), 200, page(8, "", 8), INDEX);
 
     watch(2, 0);

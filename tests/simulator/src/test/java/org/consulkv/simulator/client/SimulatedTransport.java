@@ -29,7 +29,8 @@ import org.consulkv.simulator.workload.Caller;
 /// Carries the requests of a real client to simulated agents, each on a connection of its own.
 ///
 /// @param calls sends each request to an agent
-public record SimulatedTransport(Caller caller, Function<org.consulkv.simulator.http.Request, HttpCall> calls, Duration timeout)
+public record SimulatedTransport(
+    Caller caller, Function<org.consulkv.simulator.http.Request, HttpCall> calls, Duration timeout)
     implements Transport {
   /// Stands for no timeout.
   private static final Duration ENDLESS = Duration.ofDays(1);

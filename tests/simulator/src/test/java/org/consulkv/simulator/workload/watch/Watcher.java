@@ -116,7 +116,8 @@ final class Watcher extends Follower {
     this.access = access;
     style = chooseStyle();
     isOurClient =
-        (style == Style.BLOCKING_QUERIES || style == Style.STREAM_OF_CHANGES) && random().chance(0.5);
+        (style == Style.BLOCKING_QUERIES || style == Style.STREAM_OF_CHANGES)
+            && random().chance(0.5);
     mode = Mode.choose(random(), query.isCacheable() && style != Style.STREAM_OF_CHANGES);
   }
 
