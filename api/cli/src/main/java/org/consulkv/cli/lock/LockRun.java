@@ -279,7 +279,7 @@ final class LockRun {
 
   private boolean sleepBeforeRetry() {
     try {
-      clock.pause(Retries.jittered(RETRY, Duration.ZERO, clock.random()));
+      clock.pause(Retries.jittered(clock, RETRY));
       return true;
     } catch (InterruptedException e) {
       return false;

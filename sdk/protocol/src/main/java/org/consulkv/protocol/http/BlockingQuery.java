@@ -21,6 +21,11 @@ public record BlockingQuery(String name, String cursor, Duration maxWait) {
     return new BlockingQuery("hash", hash, wait);
   }
 
+  /// Sets the interval of the heartbeats of a change stream, which the API takes as the wait.
+  public static void setHeartbeat(Request stream, Duration interval) {
+    stream.param("wait", interval.toMillis() + "ms");
+  }
+
   public BlockingQuery waiting(Duration other) {
     return new BlockingQuery(name, cursor, other);
   }

@@ -58,15 +58,18 @@ public final class Retries {
   /// longer if a [ClientError] has asked for that.
   public static Duration pauseAfter(ClientClock clock, Duration planned, Throwable failure) {
     Duration asked = failure instanceof ClientError error ? error.retryAfter() : Duration.ZERO;
-    return jittered(planned, min(asked, MAX_LOOP_PAUSE), clock.random());
+    return jittered(clock, planned, min(asked, MAX_LOOP_PAUSE));
+  }
+
+  /// Returns the pause before a retry that no error has caused.
+  public static Duration jittered(ClientClock clock, Duration planned) {
+    return jittered(clock, planned, Duration.ZERO);
   }
 
   /// Returns from 75 to 125 % of a pause, or from 100 to 150 % of `Retry-After` if that is longer.
   /// Clients that have failed together then do not retry together.
-  ///
-  /// @param random from 0 to below 1
-  public static Duration jittered(Duration planned, Duration retryAfter, double random) {
-    double extra = random / 2;
+  private static Duration jittered(ClientClock clock, Duration planned, Duration retryAfter) {
+    double extra = clock.random() / 2;
     return Duration.ofMillis(
         (long) Math.max(planned.toMillis() * (0.75 + extra), retryAfter.toMillis() * (1 + extra)));
   }
@@ -214,8 +217,7 @@ public final class Retries {
         return new Step(Next.GIVE_UP);
       }
       state = State.PAUSED;
-      return new Step(
-          Next.PAUSE, min(longest, jittered(MIN_PAUSE, error.retryAfter(), clock.random())));
+      return new Step(Next.PAUSE, min(longest, jittered(clock, MIN_PAUSE, error.retryAfter())));
     }
   }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.OptionalLong;
+import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -59,7 +60,9 @@ public final class ChangeFeed {
   /// Makes a new read into the request for the stream.
   public Request resuming(Request request) {
     token = request.transport().token();
-    request.paramIf(!heartbeat.equals(DEFAULT_HEARTBEAT), "wait", heartbeat.toMillis() + "ms");
+    if (!heartbeat.equals(DEFAULT_HEARTBEAT)) {
+      BlockingQuery.setHeartbeat(request, heartbeat);
+    }
     request.header("Accept", NDJSON);
     return lastId.isEmpty() ? request : request.header("Last-Event-ID", lastId);
   }
