@@ -28,17 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.client.Connections.Lane;
 import org.consulkv.client.Connections.Lease;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RetryAfter;
 import org.consulkv.protocol.http.RetryBudget;
-import org.consulkv.protocol.retry.Retries;
 
 /// Sends requests to the agents. Its variants, such as [#firstAgent], share its connections and are
 /// closed with it.
@@ -350,26 +347,6 @@ final class Agents implements AutoCloseable {
   /// Sends a request that changes no data, so that several agents may receive it.
   Response sendRepeatable(String method, String target, byte[] body, Duration limit) {
     return call(limit, attempt -> sendTo(attempt.address(), method, target, body, attempt.share()));
-  }
-
-  /// Repeats an action that is safe to repeat while its agent fails. Behind a load balancer, the
-  /// next connection may reach another agent. No attempt starts later than the limit after the
-  /// first one, or without a budget.
-  <T> T retryDuring(Duration limit, Supplier<T> action) {
-    try {
-      return Retries.during(
-          new JdkTransport(this),
-          limit,
-          () -> {
-            try {
-              return action.get();
-            } catch (ConsulException e) {
-              throw e.toClientError();
-            }
-          });
-    } catch (ClientError e) {
-      throw ConsulException.of(e);
-    }
   }
 
   /// Waits for a time, and throws if the client is closed or the thread is interrupted.

@@ -21,6 +21,7 @@ import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.Presence;
 import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.protocol.presence.RegistrationMode;
+import org.consulkv.protocol.retry.Retries;
 
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
 ///
@@ -338,13 +339,13 @@ final class ServiceRegistration implements Registration {
       background.cleanUp(() -> define(agents.at(currentAgent, LEAVE_TIMEOUT), "critical"));
     }
     if (agentless) {
-      background.cleanUp(() ->
-          agents.retryDuring(
-              limit,
-              () -> {
-                deregisterAgentless();
-                return true;
-              }));
+      background.cleanUp(() -> {
+        try {
+          Retries.during(new JdkTransport(agents), limit, this::deregisterForRetries);
+        } catch (ClientError e) {
+          throw ConsulException.of(e);
+        }
+      });
     }
     holders.forEach(address -> leave(address, RegistrationMode.DEFAULT, limit));
     presence.close();
@@ -355,6 +356,15 @@ final class ServiceRegistration implements Registration {
       remove(agents.at(address, limit), from);
       holders.remove(address);
     });
+  }
+
+  private boolean deregisterForRetries() {
+    try {
+      deregisterAgentless();
+      return true;
+    } catch (ConsulException e) {
+      throw e.toClientError();
+    }
   }
 
   private void deregisterAgentless() {
