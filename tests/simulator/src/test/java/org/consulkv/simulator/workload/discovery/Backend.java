@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to the simulation's thread.
 final class Backend {
-  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+  static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
   /// An agent orders a request by its age if it has waited so long.
@@ -51,6 +51,7 @@ final class Backend {
 
   private @Nullable HttpCall presenceCall;
   private boolean isLossKnown;
+  private @Nullable OurClient client;
 
   /// Starts the program.
   ///
@@ -73,6 +74,7 @@ final class Backend {
     switch (registration.evidence()) {
       case PROBE, SERVER_PROBE -> caller.process().listen(port, id);
       case HEARTBEATS -> caller.process().spawn(this::sendHeartbeats);
+      case OUR_CLIENT -> client = new OurClient(caller, this, registration, id, port, agents);
       case PRESENCE -> caller.process().spawn(this::holdPresence);
     }
   }
@@ -80,19 +82,34 @@ final class Backend {
   private void sendHeartbeats() {
     while (caller.process().isAlive()) {
       var sent = SentRequest.to(agents.get(), world);
-      unanswered.add(sent);
+      sent(sent);
       Reply reply = caller.send(sent.agent(), registration.heartbeat(id, ""), timeout);
       if (reply.isOk() || reply.hadNoEffect()) {
-        unanswered.remove(sent);
-      }
-      if (reply.isOk()) {
-        if (hasHeartbeatGap()) {
-          acceptedNanos = world.nowNanos();
-        }
-        lastHeartbeatNanos = sent.sentNanos();
+        answered(sent, reply.isOk());
       }
       caller.sleep(reply.isOk() ? HEARTBEAT_INTERVAL : RETRY_PAUSE);
     }
+  }
+
+  /// Learns of a request that may make the check pass.
+  void sent(SentRequest request) {
+    unanswered.add(request);
+  }
+
+  /// Learns that a request can have no later effect.
+  void answered(SentRequest request, boolean isAcceptedHeartbeat) {
+    unanswered.remove(request);
+    if (isAcceptedHeartbeat) {
+      if (hasHeartbeatGap()) {
+        acceptedNanos = world.nowNanos();
+      }
+      lastHeartbeatNanos = Math.max(lastHeartbeatNanos, request.sentNanos());
+    }
+  }
+
+  /// Empty if it stands for a foreign program.
+  Optional<OurClient> client() {
+    return Optional.ofNullable(client);
   }
 
   private boolean hasHeartbeatGap() {
@@ -199,7 +216,7 @@ final class Backend {
     return connectivity.hasPassed(Connectivity.BOUND, acceptedNanos)
         && switch (registration.evidence()) {
           case PROBE, SERVER_PROBE -> haveProbesSucceeded();
-          case HEARTBEATS -> !hasHeartbeatGap();
+          case HEARTBEATS, OUR_CLIENT -> !hasHeartbeatGap();
           case PRESENCE -> presence != null;
         };
   }
@@ -228,7 +245,7 @@ final class Backend {
   private boolean isKnownDead() {
     return switch (registration.evidence()) {
       case PROBE, SERVER_PROBE -> true;
-      case HEARTBEATS -> {
+      case HEARTBEATS, OUR_CLIENT -> {
         unanswered.removeIf(this::isHarmless);
         yield unanswered.isEmpty() && !mayBeExtended();
       }

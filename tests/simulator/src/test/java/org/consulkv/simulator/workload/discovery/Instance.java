@@ -108,6 +108,10 @@ final class Instance {
     if (state == State.RUNNING) {
       kill();
     }
+    if (client().filter(OurClient::mayChangeLater).isPresent()) {
+      giveUp();
+      return;
+    }
     int port = programs.newPort();
     String address = operator.process().host().address().getHostAddress();
     ports.add(port);
@@ -120,14 +124,24 @@ final class Instance {
   }
 
   private void deregister() {
-    if (send(registration.deregister(id), false)) {
+    Optional<OurClient> own = client().filter(_ -> !isKey() && state != State.DEAD);
+    if (own.isPresent()
+        ? !own.get().deregister(operator)
+        : client().filter(OurClient::mayChangeLater).isPresent()) {
+      giveUp();
+    } else if (own.isPresent() || send(registration.deregister(id), false)) {
       Objects.requireNonNull(backend).kill();
       enter(State.UNREGISTERED);
     }
   }
 
+  private Optional<OurClient> client() {
+    return Optional.ofNullable(backend).flatMap(Backend::client);
+  }
+
+  /// Our client ends the maintenance mode whenever it registers.
   private void maintain(boolean enable) {
-    if (!isKey() && send(registration.maintain(id, enable), true)) {
+    if (!isKey() && client().isEmpty() && send(registration.maintain(id, enable), true)) {
       enter(enable ? State.DRAINING : State.RUNNING);
     }
   }

@@ -26,6 +26,8 @@ record Registration(Kind kind, Evidence evidence) {
     /// The same, but the leader probes a key.
     SERVER_PROBE,
     HEARTBEATS,
+    /// It runs [OurClient], with heartbeats and presence. The others stand for foreign programs.
+    OUR_CLIENT,
     /// It holds a request open, and sends no heartbeats. Its TTL is longer than a simulation, so
     /// nothing corrects a wrong status.
     PRESENCE
@@ -35,7 +37,9 @@ record Registration(Kind kind, Evidence evidence) {
   static Registration choose(SimulationRandom random) {
     Kind kind = random.pick(List.of(Kind.values()));
     Evidence evidence =
-        random.chance(0.3) ? Evidence.PRESENCE : random.pick(List.of(Evidence.values()));
+        random.chance(0.55)
+            ? random.pick(List.of(Evidence.PRESENCE, Evidence.PRESENCE, Evidence.OUR_CLIENT))
+            : random.pick(List.of(Evidence.values()));
     return new Registration(
         kind, evidence == Evidence.SERVER_PROBE && kind != Kind.KEY ? Evidence.PROBE : evidence);
   }

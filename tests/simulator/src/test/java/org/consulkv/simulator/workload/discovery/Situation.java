@@ -15,6 +15,8 @@ enum Situation {
   /// A presence request stayed open in a paused agent while a newer one was established.
   OPEN_PRESENCE_OVERTAKEN,
   PRESENCE_RECONNECTED,
+  OUR_CLIENT_PRESENT,
+  OUR_CLIENT_DEREGISTERED,
   /// A backend died while the agent with its presence request did not reach a leader.
   PRESENCE_LOST_IN_OUTAGE,
   /// The heartbeat of a dead backend has waited in a paused agent for a whole TTL.
