@@ -147,11 +147,6 @@ final class Agents implements AutoCloseable {
       return raw.headers().firstValueAsLong("X-Consul-Index").orElse(0);
     }
 
-    /// Whether the replicated state has handled a request about a service, and not the agent's own.
-    boolean isAgentless() {
-      return header("X-Consul-Agentless").equals("true");
-    }
-
     void requireOk() {
       if (status() / 100 != 2) {
         throw new ConsulException(

@@ -121,6 +121,7 @@ final class ServiceRegistration implements Registration {
       }
       background.report(e.explained("registering " + instance.id() + " in the background"));
     }
+    registrant.endTakeover();
     task.start();
   }
 

@@ -37,7 +37,7 @@ public final class Registrant {
   private final RegistrationMode requested;
   private volatile RegistrationMode mode;
 
-  /// Whether the next definition is the first attempt, which replaces any other process.
+  /// Whether a definition replaces any other process.
   private volatile boolean takesOver = true;
 
   private volatile boolean defined;
@@ -92,11 +92,16 @@ public final class Registrant {
   public void define(Request request, JsonObject service) {
     String token = request.transport().token();
     request.header(HEADER, startMicros + (takesOver ? TAKEOVER : ""));
-    takesOver = false;
     RegistrationMode actual = requested.register(request, service, warning -> {});
     mode = actual == RegistrationMode.AGENTLESS ? actual : requested;
     defined = true;
     definitionToken = token;
+  }
+
+  /// Ends the first attempt to register, which may take several requests. Only that one replaces
+  /// any other process.
+  public void endTakeover() {
+    takesOver = false;
   }
 
   /// If so, the instance needs a new definition, because the former token may be deleted soon.

@@ -67,6 +67,8 @@ public final class ServiceRegistration {
       // HashiCorp Consul has no grace periods, and no activity log that would need them.
       service.objects("Checks").forEach(check -> check.remove(Registrant.GRACE_PERIOD));
       registrant.define(registration(replacesChecks), service);
+    } finally {
+      registrant.endTakeover();
     }
     registered = true;
   }

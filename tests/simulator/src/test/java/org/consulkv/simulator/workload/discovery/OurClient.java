@@ -100,17 +100,19 @@ final class OurClient {
   /// @param operator waits for the result
   boolean deregister(Caller operator) {
     var removed = new CompletableFuture<Boolean>();
-    caller.process().spawn(() -> {
-      heartbeats.stop();
-      try (heartbeats) {
-        Objects.requireNonNull(service).deregister(heartbeats::close);
-        caller.world().reached(Situation.OUR_CLIENT_DEREGISTERED);
-        removed.complete(true);
-      } catch (ClientError e) {
-        caller.world().trace().add(caller.name(), e.text());
-        removed.complete(false);
-      }
-    });
+    caller
+        .process()
+        .spawn(() -> {
+          heartbeats.stop();
+          try (heartbeats) {
+            Objects.requireNonNull(service).deregister(heartbeats::close);
+            caller.world().reached(Situation.OUR_CLIENT_DEREGISTERED);
+            removed.complete(true);
+          } catch (ClientError e) {
+            caller.world().trace().add(caller.name(), e.text());
+            removed.complete(false);
+          }
+        });
     while (!removed.isDone() && caller.process().isAlive()) {
       operator.sleep(Duration.ofMillis(100));
     }
@@ -137,7 +139,9 @@ final class OurClient {
       }
       Response response = new SimulatedTransport(caller, sent::agent, timeout).send(request);
       boolean isOk = response.status() == 200;
-      if (isOk || response.status() < 500 || response.header("X-Consul-Error-Effect").equals("none")) {
+      if (isOk
+          || response.status() < 500
+          || response.header("X-Consul-Error-Effect").equals("none")) {
         changes.remove(sent);
         backend.answered(sent, isOk && !isRead && !isChange);
       }
