@@ -151,12 +151,6 @@ public final class ConsulException extends RuntimeException {
     return new ConsulException(reaction + ": " + getMessage(), this);
   }
 
-  /// Whether a limit or the load of the servers is the cause, so that the agent itself works. One
-  /// that is stopping also reports `overloaded`, but without `Retry-After`.
-  boolean isOverload() {
-    return error.isRefusal();
-  }
-
   /// Whether a write may have been applied, or may still be. If not, it is safe to repeat. This
   /// covers all agents that the client has tried. Consul does not report it, so it is true for each
   /// of its errors with status 500 or above.
