@@ -288,7 +288,7 @@ class ManyWatchesTest {
         to.setTcpNoDelay(true);
         byte[] data = new byte[8192];
         for (int size; (size = from.getInputStream().read(data)) >= 0; ) {
-          if (new String(data, 0, size, ISO_8859_1).contains("presence HTTP/1.1")) {
+          if (new String(data, 0, size, ISO_8859_1).contains("presence= HTTP/1.1")) {
             presences.incrementAndGet();
           }
           if (!silent.contains(from)) {
