@@ -384,9 +384,9 @@ final class AgentWatches implements AutoCloseable {
         WatchQuery.of(spec(watch))
             .storingIn(config.process().dataDir().orElseGet(TemporaryFile::directory));
     if (watch.changes()) {
-      new ChangeWatcher(client, query, handler(watch), SystemClock.INSTANCE, LOG::warn).run();
+      new ChangeWatcher(client, query, handler(watch)).run(SystemClock.INSTANCE, LOG::warn);
     } else {
-      new Watcher(client, query, handler(watch), SystemClock.INSTANCE, LOG::warn).run();
+      new Watcher(client, query, handler(watch)).run(SystemClock.INSTANCE, LOG::warn);
     }
   }
 

@@ -24,15 +24,12 @@ final class CandidateWatch implements Watch {
     this.lease = lease;
     this.gracePeriod = gracePeriod;
     this.listener = listener;
-    boolean accepted = false;
     try {
       delivered = lease.candidates(gracePeriod);
       listener.accept(delivered);
-      accepted = true;
-    } finally {
-      if (!accepted) {
-        lease.close();
-      }
+    } catch (Throwable e) {
+      lease.close();
+      throw e;
     }
     task = background.newTask("candidates", Duration.ofSeconds(1), this::step, lease::close);
     lease.addListener(task::wake);

@@ -14,14 +14,8 @@ import java.util.function.UnaryOperator;
 /// warn. Of these only the identities are compared, because their output changes all the time.
 ///
 /// Threading: thread-safe; each query calls the listener on its own thread.
-final class CatalogWatch implements Watch {
-  private final List<Watch> queries;
-
+record CatalogWatch(List<Watch> queries) implements Watch {
   private record CheckId(String node, String id) {}
-
-  private CatalogWatch(List<Watch> queries) {
-    this.queries = List.copyOf(queries);
-  }
 
   /// @param target completes a path with the datacenter
   static Watch start(Reads reads, UnaryOperator<String> target, Runnable listener) {
@@ -40,7 +34,7 @@ final class CatalogWatch implements Watch {
       queries.forEach(Watch::close);
       throw e;
     }
-    return new CatalogWatch(queries);
+    return new CatalogWatch(List.copyOf(queries));
   }
 
   private static Watch watchRegistrations(Reads reads, String target, Runnable listener) {

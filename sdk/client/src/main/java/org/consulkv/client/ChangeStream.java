@@ -129,22 +129,15 @@ final class ChangeStream<K, C> implements Watch {
     try {
       listener.accept(reads.first(target, this::next, this::staleState));
     } catch (Throwable e) {
-      disconnect();
+      abandon();
       throw e;
     }
-    task =
-        reads
-            .background()
-            .repeat(
-                "stream",
-                self -> {
-                  C changes = next(transport.timeout());
-                  self.deliver(() -> listener.accept(changes));
-                },
-                () -> {
-                  stale = true;
-                  disconnect();
-                });
+    Consumer<Background.Task> step =
+        self -> {
+          C changes = next(transport.timeout());
+          self.deliver(() -> listener.accept(changes));
+        };
+    task = reads.background().repeat("stream", step, this::abandon);
     return this;
   }
 
@@ -183,12 +176,11 @@ final class ChangeStream<K, C> implements Watch {
       }
       return received.remove();
     } catch (Throwable e) {
-      stale = true;
       if (source != null && e instanceof ConsulException failure) {
         source.failed(failure);
       }
       source = null;
-      disconnect();
+      abandon();
       throw e;
     }
   }
@@ -220,6 +212,11 @@ final class ChangeStream<K, C> implements Watch {
       read();
       rest = Agents.rest(CATCH_UP, startNanos);
     }
+  }
+
+  private void abandon() {
+    stale = true;
+    disconnect();
   }
 
   private void disconnect() {

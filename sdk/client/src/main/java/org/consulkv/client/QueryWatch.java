@@ -91,12 +91,8 @@ final class QueryWatch<T> implements Watch {
   /// Reports the first result on this thread, and then each different one on the thread of the
   /// task. A result is saved only if the listener does not throw.
   Watch start(Consumer<? super T> listener) {
-    Runnable delivery = deliveryTo(listener);
-    delivery.run();
-    task =
-        reads
-            .background()
-            .repeat("watch", self -> step(self, delivery, () -> {}), () -> closed = true);
+    deliver(listener);
+    repeat(listener);
     return this;
   }
 
@@ -106,25 +102,24 @@ final class QueryWatch<T> implements Watch {
     stale = true;
     closed = false;
     cursor.reset();
-    Runnable delivery = deliveryTo(listener);
-    CountDownLatch attempted = new CountDownLatch(1);
-    task =
-        reads
-            .background()
-            .repeat(
-                "watch", self -> step(self, delivery, attempted::countDown), () -> closed = true);
     try {
-      attempted.await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+      repeat(listener).await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private Runnable deliveryTo(Consumer<? super T> listener) {
-    return () -> {
-      listener.accept(value());
-      save(state());
-    };
+  /// Starts the task, and returns a latch that its first attempt opens.
+  private CountDownLatch repeat(Consumer<? super T> listener) {
+    CountDownLatch attempted = new CountDownLatch(1);
+    Consumer<Background.Task> step = self -> step(self, () -> deliver(listener), attempted);
+    task = reads.background().repeat("watch", step, () -> closed = true);
+    return attempted;
+  }
+
+  private void deliver(Consumer<? super T> listener) {
+    listener.accept(value());
+    save(state());
   }
 
   State<T> state() {
@@ -171,9 +166,9 @@ final class QueryWatch<T> implements Watch {
         });
   }
 
-  private void step(Background.Task self, Runnable delivery, Runnable attempted) {
+  private void step(Background.Task self, Runnable delivery, CountDownLatch attempted) {
     long startNanos = System.nanoTime();
-    Result before = state().result();
+    long before = state().result().index();
     try {
       if (!stale || !mayBeStale() || deliverAfter(this::queryStale, self, delivery)) {
         deliverAfter(this::queryCurrent, self, delivery);
@@ -183,16 +178,12 @@ final class QueryWatch<T> implements Watch {
       cursor.reset();
       throw e;
     } finally {
-      attempted.run();
+      attempted.countDown();
     }
     self.pause(
-        stale && !hasProgressed(before)
+        stale && state().result().index() <= before
             ? Agents.rest(STALE_INTERVAL, startNanos)
             : cursor.pause(System.nanoTime()));
-  }
-
-  private boolean hasProgressed(Result before) {
-    return state().result().index() > before.index();
   }
 
   private boolean deliverAfter(BooleanSupplier query, Background.Task self, Runnable delivery) {

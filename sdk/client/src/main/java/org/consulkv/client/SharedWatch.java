@@ -70,13 +70,10 @@ final class SharedWatch {
 
   /// @param idleTimeout zero for none
   Lease lease(List<String> tags, Duration idleTimeout) {
-    long timeoutNanos = TimeUnit.NANOSECONDS.convert(idleTimeout);
+    long timeoutNanos = Math.min(TimeUnit.NANOSECONDS.convert(idleTimeout), FOREVER_NANOS);
     Lease lease;
     synchronized (lifecycle) {
-      lease =
-          new Lease(
-              Set.copyOf(tags),
-              timeoutNanos == 0 ? FOREVER_NANOS : Math.min(timeoutNanos, FOREVER_NANOS));
+      lease = new Lease(Set.copyOf(tags), timeoutNanos == 0 ? FOREVER_NANOS : timeoutNanos);
       lease.use();
     }
     usageChanged.run();
@@ -87,14 +84,10 @@ final class SharedWatch {
   long suspendIfUnused() {
     synchronized (lifecycle) {
       long now = System.nanoTime();
-      long left =
-          usages.entrySet().stream()
-              .mapToLong(it ->
-                  listeners.keySet().stream().findAny().isEmpty()
-                      ? it.getKey() - (now - it.getValue().lastNanos.get())
-                      : FOREVER_NANOS)
-              .max()
-              .orElse(0);
+      long left = listeners.keySet().stream().findAny().isEmpty() ? 0 : FOREVER_NANOS;
+      for (var usage : usages.entrySet()) {
+        left = Math.max(left, usage.getKey() - (now - usage.getValue().lastNanos.get()));
+      }
       if (left <= 0 && !suspended) {
         suspended = true;
         watch.close();

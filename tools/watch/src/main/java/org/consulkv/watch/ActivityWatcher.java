@@ -8,11 +8,10 @@ import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
+import org.consulkv.protocol.watch.WatchLoop;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the new rows of the activity log to a handler, in order.
@@ -38,8 +37,7 @@ public final class ActivityWatcher {
   private final ActivityQuery query;
   private final QueryCursor cursor = new QueryCursor();
   private final Supplier<Ends> ends;
-  private final ClientClock clock;
-  private final Watcher.ErrorOutput errors;
+  private final WatchLoop loop;
   private final long startNanos = System.nanoTime();
 
   /// The last page that was handled; null until the log could be read.
@@ -48,27 +46,28 @@ public final class ActivityWatcher {
   /// Whether the first request has failed, and not all rows since then are handled.
   private boolean startsLate;
 
-  /// The last error, until an attempt succeeds.
-  private String failure = "";
-
-  private long retrySeconds = 1;
-
   /// The source and the destination of rows.
   ///
   /// @param forChat as for [ActivityText#handlerInput]
-  public record Ends(Transport client, Watcher.WatchHandler handler, boolean forChat) {
-    public Ends(Transport client, Watcher.WatchHandler handler) {
-      this(client, handler, false);
-    }
-  }
+  public record Ends(Transport client, Watcher.WatchHandler handler, boolean forChat) {}
 
   /// @param ends asked before each use, so that a reload can replace them and keep the position
   public ActivityWatcher(
       WatchSpec spec, Supplier<Ends> ends, ClientClock clock, Watcher.ErrorOutput errors) {
     query = query(spec);
     this.ends = ends;
-    this.clock = clock;
-    this.errors = errors;
+    loop =
+        new WatchLoop(
+            clock,
+            (error, failures, isNew) -> {
+              cursor.reset();
+              startsLate |= handled == null;
+              if (isNew) {
+                errors.print(Watcher.errorLine(TYPE, error, "will retry"));
+              }
+              return WatchLoop.doubling(
+                  failures, error.isTransient() ? MAX_OUTAGE_RETRY_SECONDS : MAX_RETRY_SECONDS);
+            });
   }
 
   /// The rows that a watch selects.
@@ -82,33 +81,26 @@ public final class ActivityWatcher {
   ///
   /// @param onStart runs once, when the position is known from which no row will be missed
   public void run(Runnable onStart) throws InterruptedException {
-    while (true) {
-      try {
-        boolean isFirst = handled == null;
-        ActivityPage page =
-            ActivityPage.read(cursor.send(request(ends.get().client()), ActivityQuery.WAIT));
-        boolean isPast = isFirst && !startsLate;
-        if (!isPast && !deliver(page.rowsAfter(handled), page.index())) {
-          return;
-        }
-        handled = page;
-        if (page.hasMore()) {
-          cursor.reset();
-        } else if (!page.rows().isEmpty()) {
-          cursor.resultChanged();
-        }
-        startsLate &= page.hasMore();
-        failure = "";
-        retrySeconds = 1;
-        if (isFirst) {
-          onStart.run();
-        }
-      } catch (ClientError e) {
-        retryLater(e);
-      } catch (IOException e) {
-        retryLater(Response.readError(e));
+    loop.run(() -> {
+      boolean isFirst = handled == null;
+      ActivityPage page =
+          ActivityPage.read(cursor.send(request(ends.get().client()), ActivityQuery.WAIT));
+      boolean isPast = isFirst && !startsLate;
+      if (!isPast && !deliver(page.rowsAfter(handled), page.index())) {
+        return false;
       }
-    }
+      handled = page;
+      if (page.hasMore()) {
+        cursor.reset();
+      } else if (!page.rows().isEmpty()) {
+        cursor.resultChanged();
+      }
+      startsLate &= page.hasMore();
+      if (isFirst) {
+        onStart.run();
+      }
+      return true;
+    });
   }
 
   private Request request(Transport client) {
@@ -144,22 +136,5 @@ public final class ActivityWatcher {
       result.write(json);
       return handler.handle(index, result);
     }
-  }
-
-  private void retryLater(ClientError error) throws InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    cursor.reset();
-    startsLate |= handled == null;
-    if (!error.text().equals(failure)) {
-      failure = error.text();
-      errors.print(
-          "[ERR] consul.watch: Watch (type: " + TYPE + ") errored: " + failure + ", will retry");
-    }
-    long limit = error.isTransient() ? MAX_OUTAGE_RETRY_SECONDS : MAX_RETRY_SECONDS;
-    clock.pause(
-        Retries.pauseAfter(clock, Duration.ofSeconds(Math.min(retrySeconds, limit)), error));
-    retrySeconds = Math.min(2 * retrySeconds, MAX_RETRY_SECONDS);
   }
 }

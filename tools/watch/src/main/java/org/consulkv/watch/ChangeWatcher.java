@@ -14,8 +14,8 @@ import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.ChangeFeed;
+import org.consulkv.protocol.watch.WatchLoop;
 
 /// Follows the stream of changes of a key prefix or a service. The handler receives lists of
 /// events: one group of changes, or the whole state from `reset` to `sync`. After a failure of the
@@ -28,103 +28,72 @@ public final class ChangeWatcher {
   private final Transport client;
   private final WatchQuery query;
   private final Watcher.WatchHandler handler;
-  private final FailureHandler failures;
   private final ChangeFeed feed = new ChangeFeed(ChangeFeed.DEFAULT_HEARTBEAT);
   private boolean hasDelivered;
-  private long retrySeconds = 1;
-
-  /// Reports a failure and waits before the next attempt, or ends the watch by throwing.
-  public interface FailureHandler {
-    /// @param backoff grows with each failure in a row
-    void handle(ClientError error, Duration backoff) throws InterruptedException;
-  }
 
   /// @param query of the type `keyprefix` or `service`
-  public ChangeWatcher(
-      Transport client,
-      WatchQuery query,
-      Watcher.WatchHandler handler,
-      ClientClock clock,
-      Watcher.ErrorOutput errors) {
-    this(
-        client,
-        query,
-        handler,
-        (error, backoff) -> {
-          errors.print(
-              "[ERR] consul.watch: Watch (type: "
-                  + query.type()
-                  + ") errored: "
-                  + error.text()
-                  + ", retry in "
-                  + backoff.toSeconds()
-                  + "s");
-          clock.pause(Retries.pauseAfter(clock, backoff, error));
-        });
-  }
-
-  public ChangeWatcher(
-      Transport client, WatchQuery query, Watcher.WatchHandler handler, FailureHandler failures) {
+  public ChangeWatcher(Transport client, WatchQuery query, Watcher.WatchHandler handler) {
     this.client = client;
     this.query = query;
     this.handler = handler;
-    this.failures = failures;
+  }
+
+  /// Watches, and reports each failure.
+  public void run(ClientClock clock, Watcher.ErrorOutput errors) throws InterruptedException {
+    WatchLoop.Recovery recovery =
+        (error, failures, _) -> {
+          Duration pause = WatchLoop.doubling(failures, MAX_RETRY_SECONDS);
+          String plan = "retry in " + pause.toSeconds() + "s";
+          errors.print(Watcher.errorLine(query.type(), error, plan));
+          return pause;
+        };
+    run(new WatchLoop(clock, recovery));
   }
 
   /// Watches until the handler returns false or the thread is interrupted.
   ///
   /// @throws CommandError if the agent has no streams
-  public void run() throws InterruptedException {
-    while (true) {
+  public void run(WatchLoop loop) throws InterruptedException {
+    loop.run(() -> {
       try (Response response = feed.resuming(query.requestChanges(client)).send()) {
-        follow(response);
-        return;
+        feed.open(response);
+        while (readGroup(response)) {
+          loop.succeeded();
+        }
+        return false;
       } catch (ChangeFeed.Unsupported e) {
         throw new CommandError(
             e.hasStreams()
                 ? "The agent does not support streams of these changes; upgrade it"
                 : "The agent does not support streams, which a watch of changes needs");
       } catch (EOFException e) {
-        retryLater(new ClientError("the stream has ended"));
+        throw new ClientError("the stream has ended");
       } catch (IOException | JsonError e) {
-        retryLater(
-            new ClientError(
-                "the stream was interrupted"
-                    + (e.getMessage() == null ? "" : ": " + e.getMessage())));
-      } catch (ClientError e) {
-        retryLater(e);
+        String detail = e.getMessage() == null ? "" : ": " + e.getMessage();
+        throw new ClientError("the stream was interrupted" + detail);
       }
-    }
+    });
   }
 
-  private void follow(Response response) throws IOException, InterruptedException {
-    feed.open(response);
-    while (true) {
-      try (var group = new Events()) {
-        OptionalLong index = feed.read(group);
-        if (index.isPresent()) {
-          if (!hasDelivered && !group.hasPut) {
-            response.recordEmpty();
-          }
-          if (!deliver(index.getAsLong(), group.events)) {
-            return;
-          }
-          hasDelivered = true;
-          feed.acknowledge();
-        }
+  /// Handles a group or a heartbeat, and returns whether the watch continues.
+  private boolean readGroup(Response response) throws IOException, InterruptedException {
+    try (var group = new Events()) {
+      OptionalLong index = feed.read(group);
+      if (index.isEmpty()) {
+        return true;
       }
-      retrySeconds = 1;
+      if (!hasDelivered && !group.hasPut) {
+        response.recordEmpty();
+      }
+      group.events.write(group.events.length() == 0 ? "[]\n" : "]\n");
+      boolean continues = handler.handle(Long.toString(index.getAsLong()), group.events);
+      if (continues && handler.hasFailed()) {
+        throw new ClientError("the handler failed");
+      }
+      hasDelivered = true;
+      feed.acknowledge();
+      return continues;
     }
-  }
-
-  /// Completes the list of events, and returns whether the watch continues.
-  private boolean deliver(long index, WatchResult events) throws IOException {
-    events.write(events.length() == 0 ? "[]\n" : "]\n");
-    boolean continues = handler.handle(Long.toString(index), events);
-    if (continues && handler.hasFailed()) {
-      throw new ClientError("the handler failed");
-    }
-    return continues;
   }
 
   /// A group as a JSON list, which may be larger than the memory.
@@ -165,13 +134,5 @@ public final class ChangeWatcher {
         events.close();
       }
     }
-  }
-
-  private void retryLater(ClientError error) throws InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    failures.handle(error, Duration.ofSeconds(retrySeconds));
-    retrySeconds = Math.min(2 * retrySeconds, MAX_RETRY_SECONDS);
   }
 }

@@ -16,18 +16,10 @@ import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.watch.QueryCursor;
 
 /// The request of a watch, and the part of its response that is passed to handlers.
-public final class WatchQuery {
+///
+/// @param temporaryFiles the directory for large results
+public record WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
   private static final int NOT_FOUND = 404;
-
-  private final WatchSpec spec;
-  private final String path;
-  private final Path temporaryFiles;
-
-  private WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
-    this.temporaryFiles = temporaryFiles;
-    this.spec = spec;
-    this.path = path;
-  }
 
   /// @throws CommandError if a required parameter is missing
   public static WatchQuery of(WatchSpec spec) {

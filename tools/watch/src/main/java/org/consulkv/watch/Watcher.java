@@ -11,12 +11,11 @@ import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
+import org.consulkv.protocol.watch.WatchLoop;
 import org.jspecify.annotations.Nullable;
 
 /// Repeats a blocking query, and calls a handler whenever the response has changed.
@@ -24,14 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread. [#run] returns when the handler ends the watch or the thread
 /// is interrupted.
 public final class Watcher {
-  private static final Duration RETRY = Duration.ofSeconds(5);
-  private static final Duration LONGEST_RETRY = Duration.ofMinutes(3);
+  private static final long RETRY_SECONDS = 5;
+  private static final long MAX_RETRY_SECONDS = 180;
 
   private final Transport client;
   private final WatchQuery query;
   private final WatchHandler handler;
-  private final ClientClock clock;
-  private final ErrorOutput errors;
   private final QueryCursor cursor;
 
   /// The index or the hash of the last response; empty after a failure.
@@ -40,7 +37,6 @@ public final class Watcher {
   /// The digest of the last value that the handler has received.
   private byte[] last = {};
 
-  private int failures;
   private boolean started;
 
   /// Receives an error message for each failed attempt.
@@ -48,35 +44,28 @@ public final class Watcher {
     void print(String line);
   }
 
-  public Watcher(
-      Transport client,
-      WatchQuery query,
-      WatchHandler handler,
-      ClientClock clock,
-      ErrorOutput errors) {
+  public Watcher(Transport client, WatchQuery query, WatchHandler handler) {
     this.client = client;
     this.query = query;
-    cursor = query.newCursor();
     this.handler = handler;
-    this.clock = clock;
-    this.errors = errors;
+    cursor = query.newCursor();
   }
 
   /// Watches until the handler returns false.
-  public void run() throws InterruptedException {
-    boolean watching = true;
-    while (watching) {
-      try {
-        watching = poll();
-        failures = 0;
-      } catch (ClientError e) {
-        retryLater(e);
-      } catch (JsonError e) {
-        retryLater(new ClientError(e.text()));
-      } catch (IOException e) {
-        retryLater(Response.readError(e));
-      }
-    }
+  public void run(ClientClock clock, ErrorOutput errors) throws InterruptedException {
+    WatchLoop.Recovery recovery =
+        (error, failures, _) -> {
+          position = "";
+          cursor.reset();
+          long seconds = Math.min(RETRY_SECONDS * failures * failures, MAX_RETRY_SECONDS);
+          errors.print(errorLine(query.type(), error, "retry in " + seconds + "s"));
+          return Duration.ofSeconds(seconds);
+        };
+    new WatchLoop(clock, recovery).run(this::poll);
+  }
+
+  static String errorLine(String type, ClientError error, String plan) {
+    return "[ERR] consul.watch: Watch (type: " + type + ") errored: " + error.text() + ", " + plan;
   }
 
   private boolean poll() throws IOException, InterruptedException {
@@ -113,25 +102,6 @@ public final class Watcher {
     boolean first = !started;
     started = true;
     return first || !unseen.isEmpty();
-  }
-
-  private void retryLater(ClientError error) throws InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    failures++;
-    position = "";
-    cursor.reset();
-    long seconds = Math.min(RETRY.toSeconds() * failures * failures, LONGEST_RETRY.toSeconds());
-    errors.print(
-        "[ERR] consul.watch: Watch (type: "
-            + query.type()
-            + ") errored: "
-            + error.text()
-            + ", retry in "
-            + seconds
-            + "s");
-    clock.pause(Retries.pauseAfter(clock, Duration.ofSeconds(seconds), error));
   }
 
   /// Called for each change, one at a time.

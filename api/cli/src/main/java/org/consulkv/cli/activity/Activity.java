@@ -19,11 +19,10 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.ClientClock;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.watch.WatchLoop;
 import org.consulkv.watch.ActivityPage;
 import org.consulkv.watch.ActivityQuery;
 import org.consulkv.watch.ActivityText;
@@ -169,21 +168,19 @@ public final class Activity extends ClientCommand {
 
   /// Runs until it is interrupted.
   private int follow(Timeline timeline, Consumer<List<JsonObject>> output, Terminal terminal) {
-    String reported = "";
+    WatchLoop.Recovery recovery =
+        (error, _, isNew) -> {
+          if (isNew) {
+            terminal.error(failure() + ", will retry: " + error.text());
+          }
+          return RETRY;
+        };
+    var loop = new WatchLoop(timer, recovery);
     try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK)) {
       while (true) {
-        try {
-          output.accept(timeline.next());
-          reported = "";
-          timer.pause(PAUSE);
-          timeline.awaitChange();
-        } catch (ClientError e) {
-          if (!e.text().equals(reported)) {
-            reported = e.text();
-            terminal.error(failure() + ", will retry: " + reported);
-          }
-          timer.pause(Retries.pauseAfter(timer, RETRY, e));
-        }
+        output.accept(loop.next(timeline::next));
+        timer.pause(PAUSE);
+        timeline.awaitChange();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -31,7 +32,7 @@ final class KeyChanges {
 
   private final Client client;
   private final String path;
-  private final Notices notices;
+  private final Consumer<String> notices;
   private final boolean includesWatches;
   private final QueryCursor cursor = new QueryCursor();
   private boolean isAvailable = true;
@@ -48,12 +49,8 @@ final class KeyChanges {
     }
   }
 
-  /// Receives what the reader must know about changes that are not listed.
-  interface Notices {
-    void print(String line);
-  }
-
-  KeyChanges(Client client, String prefix, Notices notices) {
+  /// @param notices receives what the reader must know about changes that are not listed
+  KeyChanges(Client client, String prefix, Consumer<String> notices) {
     // A history that is empty or denied must not affect the hints about the activity log.
     this.client = client.forHints().withTimeout(ActivityQuery.TIMEOUT);
     this.path = "/v1/kv-history/" + PercentEncoding.key("/" + prefix);
@@ -87,7 +84,7 @@ final class KeyChanges {
       }
     }
     if (isAvailable && (scan.isTruncated || !scan.hasEnded)) {
-      notices.print(
+      notices.accept(
           "Earlier changes of keys are left out, because there are too many. Select fewer with"
               + " -key, or raise -limit.");
     }
@@ -120,7 +117,7 @@ final class KeyChanges {
       responseIndex = response.header("X-Consul-Index");
       if (response.status() == 400 || response.status() == 403) {
         isAvailable = false;
-        notices.print(
+        notices.accept(
             "Changes of keys are not shown, because "
                 + (response.status() == 400
                     ? "the servers do not have kv_history enabled."

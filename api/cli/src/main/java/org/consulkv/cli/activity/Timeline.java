@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
@@ -45,7 +46,7 @@ final class Timeline {
 
   /// Reads the latest rows in the range, and as many changes of keys.
   Timeline(
-      Client client, ActivityQuery query, TimeRange range, long limit, KeyChanges.Notices notices) {
+      Client client, ActivityQuery query, TimeRange range, long limit, Consumer<String> notices) {
     this.client = client;
     this.query = query;
     Request request =
@@ -114,11 +115,8 @@ final class Timeline {
       return;
     }
     if (logChanged.isDone()) {
-      logChanged =
-          send(
-              cursor
-                  .after(page.index(), client, ActivityQuery.WAIT)
-                  .apply(afterPage(1, ActivityQuery.WAIT_TIMEOUT)));
+      Request request = afterPage(1, ActivityQuery.WAIT_TIMEOUT);
+      logChanged = send(cursor.after(page.index(), client, ActivityQuery.WAIT).apply(request));
     }
     CompletableFuture<?> any = logChanged;
     if (keys != null && keys.isAvailable()) {

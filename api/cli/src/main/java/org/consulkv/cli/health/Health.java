@@ -24,8 +24,8 @@ import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
+import org.consulkv.protocol.watch.WatchLoop;
 
 /// `consul health`.
 public final class Health extends ClientCommand {
@@ -293,16 +293,14 @@ public final class Health extends ClientCommand {
   private Result next(Result last, Client client, String service, Terminal terminal)
       throws InterruptedException {
     timer.pause(PAUSE);
-    boolean failed = false;
-    while (true) {
-      try {
-        return failed ? read(client, service) : awaitChange(last, client, service);
-      } catch (ClientError e) {
-        terminal.error(failure() + ", will retry: " + e.text());
-        timer.pause(Retries.pauseAfter(timer, RETRY, e));
-        cursor.reset();
-        failed = true;
-      }
-    }
+    WatchLoop.Recovery recovery =
+        (error, _, _) -> {
+          terminal.error(failure() + ", will retry: " + error.text());
+          cursor.reset();
+          return RETRY;
+        };
+    var loop = new WatchLoop(timer, recovery);
+    return loop.next(
+        () -> loop.isFailing() ? read(client, service) : awaitChange(last, client, service));
   }
 }

@@ -25,7 +25,7 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.retry.Retries;
+import org.consulkv.protocol.watch.WatchLoop;
 import org.consulkv.watch.ChangeWatcher;
 import org.consulkv.watch.WatchQuery;
 import org.consulkv.watch.WatchResult;
@@ -36,7 +36,7 @@ import org.consulkv.watch.Watcher;
 ///
 /// Threading: confined to one thread.
 public final class KvWatch extends ClientCommand {
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+  private static final long MAX_RETRY_SECONDS = 2;
 
   private final Flag passing =
       flags.toggle("passing", "Treats keys as deleted while one of their checks does not pass");
@@ -115,12 +115,8 @@ public final class KvWatch extends ClientCommand {
           return true;
         };
     try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK)) {
-      new ChangeWatcher(
-              client,
-              WatchQuery.of(spec),
-              handler,
-              (error, backoff) -> retry(error, backoff, terminal))
-          .run();
+      var loop = new WatchLoop(clock, (error, failures, _) -> recover(error, failures, terminal));
+      new ChangeWatcher(client, WatchQuery.of(spec), handler).run(loop);
       return ExitCode.OK;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -129,8 +125,7 @@ public final class KvWatch extends ClientCommand {
   }
 
   /// A failure at the start is probably a wrong address or token, which waiting does not correct.
-  private void retry(ClientError error, Duration backoff, Terminal terminal)
-      throws InterruptedException {
+  private Duration recover(ClientError error, int failures, Terminal terminal) {
     if (!started) {
       throw error;
     }
@@ -138,8 +133,7 @@ public final class KvWatch extends ClientCommand {
       reportedFailure = error.text();
       terminal.error(failure() + ", will retry: " + reportedFailure);
     }
-    clock.pause(
-        Retries.pauseAfter(clock, backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE, error));
+    return WatchLoop.doubling(failures, MAX_RETRY_SECONDS);
   }
 
   private void apply(WatchResult events, Terminal terminal) {

@@ -146,9 +146,9 @@ public final class Watch extends ClientCommand {
               warn(client, terminal);
             });
       } else if (changes.isOn()) {
-        new ChangeWatcher(client, query, warning, SystemClock.INSTANCE, terminal::error).run();
+        new ChangeWatcher(client, query, warning).run(SystemClock.INSTANCE, terminal::error);
       } else {
-        new Watcher(client, query, warning, SystemClock.INSTANCE, terminal::error).run();
+        new Watcher(client, query, warning).run(SystemClock.INSTANCE, terminal::error);
       }
       return handler.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
     } catch (InterruptedException e) {

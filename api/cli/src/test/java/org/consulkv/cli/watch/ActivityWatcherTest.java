@@ -64,7 +64,8 @@ class ActivityWatcherTest {
             return calls.size() == failingCall;
           }
         };
-    var ends = new ActivityWatcher.Ends(new Client(ClientConfig.of(agent.address())), handler);
+    var ends =
+        new ActivityWatcher.Ends(new Client(ClientConfig.of(agent.address())), handler, false);
     var spec = new WatchSpec("activity", "", "", "", "", List.of(), false, "", "", "", "", false);
     new ActivityWatcher(spec, () -> ends, new ScriptedClock(_ -> {}), _ -> {}).run(() -> {});
   }

@@ -58,8 +58,8 @@ class ChangeWatcherTest {
                 System.getenv()));
     WatchSpec spec =
         new WatchSpec("keyprefix", "", "w/", "", "", List.of(), false, "", "", "", "", false);
-    new ChangeWatcher(client, WatchQuery.of(spec), handler, new ScriptedClock(_ -> {}), _ -> {})
-        .run();
+    new ChangeWatcher(client, WatchQuery.of(spec), handler)
+        .run(new ScriptedClock(_ -> {}), _ -> {});
   }
 
   @Test

@@ -152,13 +152,8 @@ class WatcherTest {
   }
 
   private void watch(WatchSpec spec, WatchHandler handler) throws InterruptedException {
-    new Watcher(
-            new Client(ClientConfig.of(agent.address())),
-            WatchQuery.of(spec),
-            handler,
-            new ScriptedClock(pauses::add),
-            seen::add)
-        .run();
+    new Watcher(new Client(ClientConfig.of(agent.address())), WatchQuery.of(spec), handler)
+        .run(new ScriptedClock(pauses::add), seen::add);
   }
 
   @Test
