@@ -230,7 +230,7 @@ final class ServiceRegistration implements Registration {
     registered = true;
 
     Transport holder = new JdkTransport(agents.at(currentAgent, agents.timeout()), ENDLESS);
-    presence.maintain(currentAgent, agentless, () -> registrant.heartbeat(holder, healthy));
+    presence.maintain(currentAgent, agentless, registrant.heartbeat(holder, healthy));
     for (String former : Set.copyOf(holders)) {
       if (agentless || !former.equals(currentAgent)) {
         leave(former, agentless ? RegistrationMode.LOCAL : RegistrationMode.DEFAULT, LEAVE_TIMEOUT);
@@ -340,13 +340,8 @@ final class ServiceRegistration implements Registration {
       background.cleanUp(() -> define(agents.at(currentAgent, LEAVE_TIMEOUT), "critical"));
     }
     if (agentless) {
-      background.cleanUp(() -> {
-        try {
-          Retries.during(new JdkTransport(agents), limit, this::deregisterForRetries);
-        } catch (ClientError e) {
-          throw ConsulException.of(e);
-        }
-      });
+      Transport any = new JdkTransport(agents);
+      background.cleanUp(() -> converting(() -> Retries.during(any, limit, this::leaveCluster)));
     }
     holders.forEach(address -> leave(address, RegistrationMode.DEFAULT, limit));
     presence.close();
@@ -359,19 +354,13 @@ final class ServiceRegistration implements Registration {
     });
   }
 
-  private boolean deregisterForRetries() {
-    try {
-      deregisterAgentless();
-      return true;
-    } catch (ConsulException e) {
-      throw e.toClientError();
-    }
-  }
-
-  private void deregisterAgentless() {
+  private boolean leaveCluster() {
     try {
       agents.onOneAgent(agentlessTimeout(), agent -> remove(agent, RegistrationMode.AGENTLESS));
       agentless = false;
+      return true;
+    } catch (ConsulException e) {
+      throw e.toClientError();
     } finally {
       presence.close(); // without waiting for the retries
     }
@@ -395,18 +384,13 @@ final class ServiceRegistration implements Registration {
     service.put("Tags", instance.tags());
     service.put("Meta", instance.meta());
     service.put("Weights", Map.of("Passing", instance.weight(), "Warning", 1));
-    String ttl = Agents.format(options.ttl());
     service.put(
         "Check",
-        Map.of(
-            "CheckID",
-            Registrant.checkId(instance.id()),
-            "TTL",
-            ttl,
-            "Status",
-            status,
-            "DeregisterCriticalServiceAfter",
-            "10m"));
+        new JsonObject()
+            .put("CheckID", Registrant.checkId(instance.id()))
+            .put("TTL", Agents.format(options.ttl()))
+            .put("Status", status)
+            .put("DeregisterCriticalServiceAfter", "10m"));
     HttpCheck http = options.httpCheck();
     List<Object> checks = new ArrayList<>();
     if (http != null) {

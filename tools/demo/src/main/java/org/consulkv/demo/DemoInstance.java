@@ -10,7 +10,6 @@ import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.presence.Heartbeats;
 import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.protocol.presence.RegistrationMode;
 import org.consulkv.protocol.presence.ServiceRegistration;
@@ -24,23 +23,17 @@ public record DemoInstance(String id, int port) {
   static final int NO_WORKERS = 503;
 
   private static final Duration TTL = Duration.ofSeconds(15);
-  private static final Duration HEARTBEAT = TTL.dividedBy(3);
   private static final Duration DRAIN = Duration.ofMillis(500);
 
   /// Returns after an interrupt.
   ///
   /// @throws IOException if the port cannot be bound
   public void run(Transport client, Output output) throws IOException, InterruptedException {
-    var registration = new ServiceRegistration(client, definition(), TTL, RegistrationMode.DEFAULT);
+    var registration =
+        new ServiceRegistration(client, definition(), TTL, RegistrationMode.DEFAULT, output::error);
     var settings = new DemoSettings(client, registration, output);
     try (var interrupt = InterruptHandler.watch(Traffic.TIMEOUT.plus(DRAIN));
-        var presence =
-            new Heartbeats(
-                client.clock(),
-                registration::heartbeat,
-                registration::pass,
-                HEARTBEAT,
-                output::error)) {
+        var presence = registration.heartbeats()) {
       String greeting = "Hello from " + id;
       HttpServer server = ControlPort.listen(port);
       server.createContext(
@@ -59,8 +52,7 @@ public record DemoInstance(String id, int port) {
       interrupt.exitWith(ExitCode.OK);
       interrupt.interrupted().join();
       following.interrupt();
-      presence.stop();
-      registration.deregister(presence::close);
+      registration.deregister();
       client.clock().pause(DRAIN);
     }
   }

@@ -2,7 +2,6 @@ package org.consulkv.supervisor;
 
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.StartingOutput;
@@ -12,7 +11,6 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.presence.Heartbeats;
 import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.protocol.retry.Retries;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +31,8 @@ public final class SupervisedService implements AutoCloseable {
   private final ServiceRegistration registration;
   private final Transport client;
   private final String agentHost;
-  private final Heartbeats presence;
   private final Output output;
   private final Duration period;
-  private final AtomicBoolean replaced = new AtomicBoolean();
 
   /// Whether the agent knows that the program is starting.
   private volatile boolean announced;
@@ -55,8 +51,6 @@ public final class SupervisedService implements AutoCloseable {
     this.agentHost = agentHost;
     this.output = output;
     period = ttl.dividedBy(3);
-    presence =
-        new Heartbeats(client.clock(), this::heartbeat, registration::pass, period, output::error);
   }
 
   /// Registers the instance as critical. An agent or cluster that is down or busy does not keep the
@@ -83,31 +77,12 @@ public final class SupervisedService implements AutoCloseable {
     try {
       registration.keepCritical(progress);
     } catch (ClientError e) {
-      if (!giveUpIfReplaced(e)) {
+      if (!registration.isReplaced()) {
         return e;
       }
     }
     announced = true;
     return null;
-  }
-
-  public boolean heartbeat() {
-    try {
-      return registration.heartbeat();
-    } catch (ClientError e) {
-      boolean _ = giveUpIfReplaced(e);
-      throw e;
-    }
-  }
-
-  /// Ends all requests for good if the error says that a later process has the ID.
-  private boolean giveUpIfReplaced(ClientError error) {
-    if (error.kind() == FailureKind.CONFLICT && replaced.compareAndSet(false, true)) {
-      presence.close();
-      output.error(
-          "The instance was replaced, and this program is no longer registered: " + error.text());
-    }
-    return replaced.get();
   }
 
   private static boolean isDenial(ClientError error) {
@@ -149,7 +124,7 @@ public final class SupervisedService implements AutoCloseable {
             if (port != null) {
               Thread.ofPlatform().name("address").daemon().start(() -> warnAboutAddress(port));
             }
-            presence.run(Duration.ZERO);
+            registration.heartbeats().run(Duration.ZERO);
           }
         });
   }
@@ -214,38 +189,29 @@ public final class SupervisedService implements AutoCloseable {
   }
 
   /// Removes the instance, and returns whether that has succeeded. It may be repeated.
-  public boolean leave() throws InterruptedException {
-    presence.stop();
-    try (presence) {
-      if (!replaced.get()) {
-        registration.deregister(presence::close); // which also takes it out of discovery
-      }
-      return true;
-    } catch (ClientError e) {
-      if (giveUpIfReplaced(e)) {
-        return true;
-      }
-      output.error("Error deregistering service: " + e.text());
-      return false;
-    }
+  public boolean leave() {
+    return end(registration::deregister, "Error deregistering service: ");
   }
 
   /// Leaves the instance critical, with the reason as the output of its check.
-  public void fail(String reason) throws InterruptedException {
-    presence.stop();
-    try (presence) {
-      if (!replaced.get()) {
-        registration.reportFailure(reason, presence::close);
-      }
+  public void fail(String reason) {
+    end(() -> registration.reportFailure(reason), "Error reporting the end of the program: ");
+  }
+
+  private boolean end(Runnable lastRequest, String failure) {
+    try {
+      lastRequest.run();
     } catch (ClientError e) {
-      if (!giveUpIfReplaced(e)) {
-        output.error("Error reporting the end of the program: " + e.text());
+      if (!registration.isReplaced()) {
+        output.error(failure + e.text());
+        return false;
       }
     }
+    return true;
   }
 
   @Override
   public void close() {
-    presence.close();
+    registration.heartbeats().close();
   }
 }

@@ -134,7 +134,8 @@ public final class ServicesRun extends OneAgentCommand {
       return terminal.fail("Missing PROGRAM: write it after the options and --");
     }
     var registration =
-        new ServiceRegistration(client, definition(), ttl.duration(), serviceFlags.placement());
+        new ServiceRegistration(
+            client, definition(), ttl.duration(), serviceFlags.placement(), terminal::error);
     Duration stopTime = notNegative(drain).plus(notNegative(killAfter)).plus(REQUESTS);
     boolean awaitsPort = awaitPort.isOn() && serviceFlags.port() > 0;
     var port = new ServicePort(serviceFlags.address(), (int) serviceFlags.port());

@@ -9,7 +9,6 @@ import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.presence.Heartbeats;
 import org.consulkv.protocol.presence.RegistrationMode;
 import org.consulkv.protocol.presence.ServiceRegistration;
 import org.junit.jupiter.api.Test;
@@ -23,27 +22,15 @@ class HeartbeatsTest {
     try (var agent = new FakeAgent().otherwise(200, "")) {
       var client = new Client(ClientConfig.of(agent.address()));
       var service = new JsonObject().put("ID", "a");
-      var registration = new ServiceRegistration(client, service, TTL, RegistrationMode.DEFAULT);
       List<String> messages = new ArrayList<>();
-      try (var heartbeats =
-          new Heartbeats(
-              client.clock(),
-              () -> {
-                boolean passes = registration.heartbeat();
-                if (passes) {
-                  Thread.currentThread().interrupt();
-                }
-                return passes;
-              },
-              registration::pass,
-              TTL,
-              messages::add)) {
-        heartbeats.run(Duration.ZERO);
-      }
+      var registration =
+          new ServiceRegistration(client, service, TTL, RegistrationMode.DEFAULT, messages::add);
+      agent.on(PASS, 409, "replaced", "X-Consul-Error-Kind: conflict"); // which ends the loop
 
-      assertThat(Thread.interrupted()).isTrue();
+      registration.heartbeats().run(Duration.ZERO);
+
       assertThat(agent.requests()).endsWith(PASS + "?presence=", PASS).hasSize(3);
-      assertThat(messages).isEmpty();
+      assertThat(messages).singleElement().asString().startsWith("The instance was replaced");
     }
   }
 }

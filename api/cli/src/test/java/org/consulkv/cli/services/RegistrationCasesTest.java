@@ -29,14 +29,13 @@ class RegistrationCasesTest {
   private final FakeAgent agent = new FakeAgent().otherwise(200, "");
   private final Client client = new Client(ClientConfig.of(agent.address()));
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+  private final Terminal terminal =
+      new Terminal(Map.of(), InputStream.nullInputStream(), output, output);
+  private final ServiceRegistration registration =
+      new ServiceRegistration(
+          client, new JsonObject().put("ID", "a"), TTL, RegistrationMode.DEFAULT, terminal::error);
   private final SupervisedService service =
-      new SupervisedService(
-          new ServiceRegistration(
-              client, new JsonObject().put("ID", "a"), TTL, RegistrationMode.DEFAULT),
-          client,
-          "localhost",
-          TTL,
-          new Terminal(Map.of(), InputStream.nullInputStream(), output, output));
+      new SupervisedService(registration, client, "localhost", TTL, terminal);
 
   @AfterEach
   void close() {
@@ -46,8 +45,7 @@ class RegistrationCasesTest {
 
   @ParameterizedTest
   @CsvFileSource(resources = "/registration-cases.csv", delimiter = '|', quoteCharacter = '\'')
-  void reactsAsTheTableSays(String request, int status, String kind, String body, String reaction)
-      throws InterruptedException {
+  void reactsAsTheTableSays(String request, int status, String kind, String body, String reaction) {
     boolean isDefinition = request.equals("definition");
     String[] headers =
         kind.isEmpty() ? new String[0] : new String[] {"X-Consul-Error-Kind: " + kind};
@@ -65,10 +63,10 @@ class RegistrationCasesTest {
     }
   }
 
-  private String afterHeartbeat() throws InterruptedException {
+  private String afterHeartbeat() {
     service.register();
     try {
-      service.heartbeat();
+      registration.heartbeat();
       assertThat(agent.requests().getLast()).startsWith(REGISTER);
       return "register";
     } catch (ClientError _) {

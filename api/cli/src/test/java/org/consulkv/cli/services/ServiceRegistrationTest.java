@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
@@ -27,13 +27,15 @@ class ServiceRegistrationTest {
   private static final String PASS = "PUT /v1/agent/check/pass/service:a?agentless=true";
   private static final String DEREGISTER = "PUT /v1/agent/service/deregister/a?agentless=true";
 
+  private final List<String> messages = new ArrayList<>();
   private final FakeAgent agent = new FakeAgent().on(REGISTER, 200, "", AGENTLESS);
   private final ServiceRegistration registration =
       new ServiceRegistration(
           new Client(ClientConfig.of(agent.address())),
           new JsonObject().put("ID", "a"),
           Duration.ofMinutes(1),
-          RegistrationMode.DEFAULT);
+          RegistrationMode.DEFAULT,
+          messages::add);
 
   @AfterEach
   void close() {
@@ -58,7 +60,8 @@ class ServiceRegistrationTest {
                 .withToken(Token.inFile(file.toString(), "old")),
             new JsonObject().put("ID", "a"),
             Duration.ofMinutes(1),
-            RegistrationMode.DEFAULT);
+            RegistrationMode.DEFAULT,
+            messages::add);
     rotating.heartbeat();
     Files.writeString(file, "new");
     rotating.heartbeat();
@@ -81,7 +84,8 @@ class ServiceRegistrationTest {
               new Client(ClientConfig.of(consul.address())),
               service,
               Duration.ofMinutes(1),
-              RegistrationMode.DEFAULT)
+              RegistrationMode.DEFAULT,
+              messages::add)
           .heartbeat();
 
       assertThat(consul.requests()).last().isEqualTo(REGISTER + " {\"ID\":\"a\",\"Checks\":[{}]}");
@@ -94,10 +98,9 @@ class ServiceRegistrationTest {
         .onBytes(DEREGISTER, "")
         .on(DEREGISTER, 500, "No cluster leader")
         .on(DEREGISTER, 200, "", AGENTLESS);
-    var failures = new AtomicInteger();
     registration.heartbeat();
-    registration.deregister(failures::incrementAndGet);
+    registration.deregister();
     assertThat(agent.requests()).containsExactly(DEFINITION, DEREGISTER, DEREGISTER, DEREGISTER);
-    assertThat(failures).hasValue(2);
+    assertThat(messages).isEmpty();
   }
 }

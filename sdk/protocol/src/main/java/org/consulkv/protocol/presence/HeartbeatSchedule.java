@@ -8,7 +8,7 @@ import java.time.Duration;
 /// @param openNanos no presence request is opened before this time
 record HeartbeatSchedule(Duration interval, long beatNanos, long openNanos) {
   /// The silence of a presence request wakes nobody.
-  private static final Duration MAX_PAUSE = PresenceRequests.SILENCE.dividedBy(3);
+  private static final Duration MAX_PAUSE = PresenceRequest.SILENCE.dividedBy(3);
 
   boolean isBeatDue(long nowNanos) {
     return nowNanos - beatNanos >= 0;

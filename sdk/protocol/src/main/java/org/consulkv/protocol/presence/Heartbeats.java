@@ -58,7 +58,7 @@ public final class Heartbeats implements AutoCloseable {
   /// Opens a presence request if one is needed, and returns whether it did. A caller that sends the
   /// first heartbeat itself calls this before.
   public boolean open() {
-    return request.get().filter(it -> presence.maintain("", true, () -> it)).isPresent();
+    return request.get().filter(it -> presence.maintain("", true, it)).isPresent();
   }
 
   /// Runs until it is stopped or the thread is interrupted.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
@@ -12,8 +12,8 @@ import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 
-/// The open requests by which an agent notices that this process has died. It drives
-/// [PresenceRequests], with a thread for each request, so one that hangs stops no heartbeats.
+/// The open requests by which an agent notices that this process has died. Each [PresenceRequest]
+/// has a thread, so one that hangs stops no heartbeats.
 ///
 /// Consul takes the request for an ordinary heartbeat. It is not asked again until the agent may
 /// have been replaced.
@@ -25,9 +25,9 @@ public final class Presence {
 
   private final ClientClock clock;
   private final Runnable wake;
-  private final PresenceRequests<Call> requests = new PresenceRequests<>();
+  private final List<Call> calls = new CopyOnWriteArrayList<>();
   private volatile boolean unsupported;
-  private volatile boolean stopped;
+  private boolean stopped;
   private @Nullable Call newest;
   private @Nullable ClientError failure;
 
@@ -41,29 +41,30 @@ public final class Presence {
   /// so that a later heartbeat does not overtake the status of this request.
   ///
   /// @param agentless whether the requests to all agents count together
-  /// @param heartbeat creates the request of a heartbeat, without a timeout
+  /// @param heartbeat the request of a heartbeat, without a timeout
   /// @return whether it has opened one
-  public boolean maintain(String agent, boolean agentless, Supplier<Request> heartbeat) {
-    Call opened = open(agent, agentless, heartbeat.get());
+  public boolean maintain(String agent, boolean agentless, Request heartbeat) {
+    Call opened = open(agent, agentless, heartbeat);
     if (opened != null) {
       opened.awaitAnswer();
     }
-    superseded(agentless).forEach(Call::cancel);
+    List<Call> open = List.copyOf(calls);
+    open.stream()
+        .filter(it -> it.isSuperseded(open, agentless, clock.nanos()))
+        .forEach(Call::cancel);
     return opened != null;
   }
 
   private synchronized @Nullable Call open(String agent, boolean agentless, Request heartbeat) {
-    if (stopped || unsupported || !requests.needsAnother(agent, agentless, clock.nanos())) {
+    if (stopped
+        || unsupported
+        || !PresenceRequest.needsAnother(List.copyOf(calls), agent, agentless, clock.nanos())) {
       return null;
     }
     failure = null;
     newest = new Call(agent, heartbeat.param("presence", "").presence());
-    requests.sent(newest, agent, clock.nanos());
+    calls.add(newest);
     return newest;
-  }
-
-  private synchronized List<Call> superseded(boolean agentless) {
-    return requests.superseded(agentless, clock.nanos());
   }
 
   /// Throws once if the newest request was refused, or has ended right after its start.
@@ -82,47 +83,35 @@ public final class Presence {
   /// Opens no more requests. Waits briefly for one that is being opened, because that is a
   /// heartbeat too, and would undo a status that the caller reports next.
   void stop() {
-    Call last;
-    synchronized (this) {
-      stopped = true;
-      last = newest;
-    }
-    if (last != null) {
-      last.awaitAnswer();
-    }
+    stopOpening();
+    calls.forEach(Call::awaitAnswer);
+  }
+
+  private synchronized void stopOpening() {
+    stopped = true;
   }
 
   /// Closes the requests to all agents but this one.
   public void closeExcept(String agent) {
-    all().stream().filter(call -> !call.agent.equals(agent)).forEach(Call::cancel);
+    calls.stream().filter(call -> !call.agent.equals(agent)).forEach(Call::cancel);
   }
 
   /// Closes all requests for good, which makes the check critical if it still exists.
   public void close() {
-    stopped = true;
-    all().forEach(Call::cancel);
-  }
-
-  private synchronized List<Call> all() {
-    return requests.all();
-  }
-
-  private synchronized void heard(Call call) {
-    requests.heard(call, clock.nanos());
+    stopOpening();
+    calls.forEach(Call::cancel);
   }
 
   /// Returns false if the request had ended before.
   private synchronized boolean ended(Call call, @Nullable ClientError error) {
-    boolean wasOpen = requests.ended(call);
+    boolean wasOpen = calls.remove(call);
     if (wasOpen && call.equals(newest)) {
       failure = error;
     }
     return wasOpen;
   }
 
-  private final class Call {
-    private final String agent;
-    private final long sentNanos = clock.nanos();
+  private final class Call extends PresenceRequest {
     private final CompletableFuture<Boolean> answered = new CompletableFuture<>();
     private final Thread thread;
     private volatile @Nullable Response response;
@@ -130,7 +119,7 @@ public final class Presence {
     private volatile boolean late;
 
     Call(String agent, Request request) {
-      this.agent = agent;
+      super(agent, clock.nanos());
       thread = clock.start("presence", () -> run(request));
     }
 
@@ -161,7 +150,7 @@ public final class Presence {
 
     /// Returns an error if the stream ends right after its start.
     private @Nullable ClientError follow(Response stream) {
-      heard(this);
+      heard(clock.nanos());
       answered.complete(true);
       if (late) {
         wake.run(); // the agent has just applied a status that may be old
@@ -170,7 +159,7 @@ public final class Presence {
       try {
         byte[] line = new byte[256];
         while (stream.body().read(line) >= 0) {
-          heard(this);
+          heard(clock.nanos());
         }
       } catch (IOException e) {
         reason = Response.readError(e).text();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
@@ -17,7 +18,8 @@ import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.retry.Retries;
 
 /// One instance with a TTL check, which the agent or the cluster may lose at any time. All requests
-/// of its [Registrant] go through one transport.
+/// of its [Registrant] go through one transport. If a later process registers the ID, its
+/// [Heartbeats] end for good.
 ///
 /// Threading: guarded by its own lock, which is held during requests, so that a heartbeat cannot
 /// register the instance again after [#deregister], nor make it pass after [#reportFailure].
@@ -34,6 +36,9 @@ public final class ServiceRegistration {
   private final String id;
   private final Duration ttl;
   private final Registrant registrant;
+  private final Consumer<String> messages;
+  private final Heartbeats heartbeats;
+  private volatile boolean replaced;
   private volatile boolean registered;
   private boolean ended;
 
@@ -42,22 +47,36 @@ public final class ServiceRegistration {
 
   /// @param service has an `ID`, and a first check with the [Registrant#checkId] and this TTL
   public ServiceRegistration(
-      Transport client, JsonObject service, Duration ttl, RegistrationMode requested) {
+      Transport client,
+      JsonObject service,
+      Duration ttl,
+      RegistrationMode requested,
+      Consumer<String> messages) {
     this.client = client;
     this.service = service;
     this.ttl = ttl;
     id = RegistrationMode.idOf(service);
     registrant = new Registrant(id, Registrant.micros(client.clock()), requested);
+    this.messages = messages;
+    heartbeats =
+        new Heartbeats(client.clock(), this::heartbeat, this::pass, ttl.dividedBy(3), messages);
+  }
+
+  /// The caller runs them as soon as the instance may pass.
+  public Heartbeats heartbeats() {
+    return heartbeats;
+  }
+
+  /// Whether a later process has the ID.
+  public boolean isReplaced() {
+    return replaced;
   }
 
   /// Sends the definition. A new instance is critical, and an existing one may keep its status.
-  private void register() {
-    registered = false;
-    define(true);
-  }
-
+  ///
   /// @param replacesChecks whether other checks of the instance go, including its maintenance mode
   private void define(boolean replacesChecks) {
+    registered &= !replacesChecks;
     try {
       registrant.define(registration(replacesChecks), service);
     } catch (ClientError e) {
@@ -94,7 +113,7 @@ public final class ServiceRegistration {
   /// The registration also ends the presence request, whose loss would replace the reason. The
   /// reason comes last, because only then does the expiry of the TTL repeat it.
   private void sendCritical(String reason) {
-    register();
+    define(true);
     fail(reason).sendOk().close();
   }
 
@@ -103,22 +122,18 @@ public final class ServiceRegistration {
   }
 
   /// Ends the heartbeats for good, and leaves the instance critical.
-  ///
-  /// @param failed called after each attempt that has failed
-  public void reportFailure(String reason, Runnable failed) {
-    end(
-        () -> {
-          if (registered) {
-            registered = registrant.isKnown(fail(reason));
-          }
-          // An agent delays a new output of a check that was critical already, but no new notes.
-          // The leader delays nothing, and would restart a changed check: a second failure.
-          if (!isAgentless()) {
-            service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
-          }
-          sendCritical(reason);
-        },
-        failed);
+  public void reportFailure(String reason) {
+    end(() -> {
+      if (registered) {
+        registered = registrant.isKnown(fail(reason));
+      }
+      // An agent delays a new output of a check that was critical already, but no new notes.
+      // The leader delays nothing, and would restart a changed check: a second failure.
+      if (!isAgentless()) {
+        service.objects("Checks").stream().limit(1).forEach(it -> it.put("Notes", reason));
+      }
+      sendCritical(reason);
+    });
   }
 
   /// Makes the instance passing. Registers it instead if the agent does not have it, and also if
@@ -129,7 +144,7 @@ public final class ServiceRegistration {
     return locked(() -> {
       requireNotEnded();
       if (!registered || !registrant.isKnown(registrant.heartbeat(limited(), true))) {
-        register();
+        define(true);
       } else if (registrant.hasNewToken(client)
           || (hasCarrier && !registrant.renewCarrier(limited()))) {
         define(false);
@@ -142,7 +157,7 @@ public final class ServiceRegistration {
 
   /// Creates the request of a heartbeat, without a timeout; empty unless the instance is
   /// registered.
-  public Optional<Request> pass() {
+  private Optional<Request> pass() {
     return registered ? Optional.of(registrant.heartbeat(client, true)) : Optional.empty();
   }
 
@@ -209,27 +224,29 @@ public final class ServiceRegistration {
   }
 
   /// Removes the instance for good. It may be repeated.
-  ///
-  /// @param failed called after each attempt that has failed
-  public void deregister(Runnable failed) {
-    end(() -> registrant.deregister(limited(), registrant.mode()), failed);
+  public void deregister() {
+    end(() -> registrant.deregister(limited(), registrant.mode()));
   }
 
-  private void end(Runnable lastRequest, Runnable failed) {
+  private void end(Runnable lastRequest) {
     Supplier<Boolean> attempt =
         () -> {
           try {
             lastRequest.run();
             return true;
           } catch (ClientError e) {
-            failed.run();
+            heartbeats.close(); // takes the instance out of discovery before the retries
             throw e;
           }
         };
-    locked(() -> {
-      ended = true;
-      return Retries.during(client, isAgentless() ? FINAL_RETRIES : Duration.ZERO, attempt);
-    });
+    heartbeats.stop();
+    try (heartbeats) {
+      locked(() -> {
+        ended = true;
+        return replaced
+            || Retries.during(client, isAgentless() ? FINAL_RETRIES : Duration.ZERO, attempt);
+      });
+    }
   }
 
   private void change(Runnable requests) {
@@ -244,6 +261,14 @@ public final class ServiceRegistration {
     lock.lock();
     try {
       return requests.get();
+    } catch (ClientError e) {
+      if (e.kind() == FailureKind.CONFLICT && !replaced) {
+        replaced = true;
+        heartbeats.close();
+        messages.accept(
+            "The instance was replaced, and this program is no longer registered: " + e.text());
+      }
+      throw e;
     } finally {
       lock.unlock();
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
@@ -57,19 +58,23 @@ final class OurClient {
         registration.kind() == Registration.Kind.AGENTLESS
             ? RegistrationMode.AGENTLESS
             : RegistrationMode.LOCAL;
-    ServiceRegistration own =
-        registration.isKey()
-            ? null
-            : new ServiceRegistration(
-                client, definition(id, port), Registration.HEARTBEAT_TTL, mode);
-    service = own;
-    heartbeats =
-        new Heartbeats(
-            client.clock(),
-            own == null ? () -> pass(client.withTimeout(TIMEOUT).put(key)) : own::heartbeat,
-            own == null ? () -> Optional.of(client.put(key)) : own::pass,
-            Backend.HEARTBEAT_INTERVAL,
-            message -> caller.world().trace().add(caller.name(), message));
+    Consumer<String> messages = message -> caller.world().trace().add(caller.name(), message);
+    Duration interval = Backend.HEARTBEAT_INTERVAL;
+    if (registration.isKey()) {
+      service = null;
+      heartbeats =
+          new Heartbeats(
+              client.clock(),
+              () -> pass(client.withTimeout(TIMEOUT).put(key)),
+              () -> Optional.of(client.put(key)),
+              interval,
+              messages);
+    } else {
+      Duration threeIntervals = interval.plus(interval).plus(interval); // as other backends beat
+      service =
+          new ServiceRegistration(client, definition(id, port), threeIntervals, mode, messages);
+      heartbeats = service.heartbeats();
+    }
     caller.process().spawn(() -> heartbeats.run(Duration.ZERO));
   }
 
@@ -103,9 +108,8 @@ final class OurClient {
     caller
         .process()
         .spawn(() -> {
-          heartbeats.stop();
-          try (heartbeats) {
-            Objects.requireNonNull(service).deregister(heartbeats::close);
+          try {
+            Objects.requireNonNull(service).deregister();
             caller.world().reached(Situation.OUR_CLIENT_DEREGISTERED);
             removed.complete(true);
           } catch (ClientError e) {
