@@ -57,6 +57,10 @@ public enum AclKind {
     return path + "/" + PercentEncoding.key(id);
   }
 
+  String id(JsonObject entry) {
+    return entry.text(idField);
+  }
+
   String listPath() {
     return listPath;
   }
@@ -164,10 +168,19 @@ public enum AclKind {
 
   /// Returns the stored entry.
   public JsonObject read(Client client, String id) {
-    Response response = client.get(path(id)).send();
+    return read(client, path(id), this == AUTH_METHOD ? "name" : "ID", id);
+  }
+
+  /// Reads a role by its name.
+  JsonObject readNamed(Client client, String name) {
+    return read(client, path + "/name/" + PercentEncoding.key(name), "name", name);
+  }
+
+  private JsonObject read(Client client, String entryPath, String by, String id) {
+    Response response = client.get(entryPath).send();
     if (response.status() == 404 && this != TOKEN && this != POLICY) {
       response.close();
-      String by = this == AUTH_METHOD ? "name" : "ID";
+
       throw new CommandError(title + " not found with " + by + " \"" + id + '"');
     }
     if (response.status() != 200) {

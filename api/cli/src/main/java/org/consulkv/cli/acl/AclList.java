@@ -37,18 +37,16 @@ public final class AclList extends AclCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean withMeta = meta.isOn(); // JSON always has it
-    boolean json = isJson();
+
     Request request = client.get(kind.listPath());
     if (method != null && method.isSet()) {
       request.param("authmethod", method.text());
     }
     Object answer = request.sendOk().json();
-    if (json) {
-      terminal.print(JsonWriter.indented(answer, JSON_INDENT));
-      return ExitCode.OK;
-    }
     List<JsonObject> entries = JsonObject.objectsOf(answer);
-    if (!entries.isEmpty()) {
+    if (isJson()) {
+      terminal.print(JsonWriter.indented(answer, JSON_INDENT));
+    } else if (!entries.isEmpty()) {
       terminal.print(AclText.list(kind, entries, withMeta));
     }
     return ExitCode.OK;

@@ -6,10 +6,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.process.CommandError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +38,6 @@ public final class AclRead extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean _ = isJson();
     boolean expands = expanded != null && expanded.isOn();
     if (self != null && self.isOn()) {
       if (expands) {
@@ -58,21 +54,8 @@ public final class AclRead extends AclCommand {
     }
     JsonObject found =
         kind == AclKind.ROLE && !entry.isById()
-            ? roleNamed(client, entry.name())
+            ? kind.readNamed(client, entry.name())
             : kind.read(client, entry.find(client));
     return show(found, meta.isOn(), terminal);
-  }
-
-  private static JsonObject roleNamed(Client client, String name) {
-    Response response = client.get("/v1/acl/role/name/" + PercentEncoding.key(name)).send();
-    if (response.status() == 404) {
-      response.close();
-      throw new CommandError("Role not found with name \"" + name + '"');
-    }
-    if (response.status() != 200) {
-      throw new CommandError(
-          "Error reading role \"" + name + "\": " + response.unexpected().text());
-    }
-    return response.object();
   }
 }

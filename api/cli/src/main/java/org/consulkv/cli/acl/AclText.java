@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 
@@ -107,11 +108,7 @@ final class AclText {
   }
 
   private void policy(JsonObject policy) {
-    StringBuilder datacenters = new StringBuilder();
-    for (Object datacenter : policy.list("Datacenters")) {
-      datacenters.append(datacenters.isEmpty() ? "" : ", ").append(JsonObject.textOf(datacenter));
-    }
-    line("Datacenters", datacenters.toString());
+    line("Datacenters", datacenterNames(policy));
     meta(policy);
   }
 
@@ -169,20 +166,21 @@ final class AclText {
   }
 
   private static String datacenters(JsonObject identity) {
-    List<String> names = identity.list("Datacenters").stream().map(JsonObject::textOf).toList();
-    return " (Datacenters: " + (names.isEmpty() ? "all" : String.join(", ", names)) + ")";
+    return " (Datacenters: "
+        + (identity.list("Datacenters").isEmpty() ? "all" : datacenterNames(identity))
+        + ")";
   }
 
-  /// Formats an element of a section.
-  private interface Formatter {
-    String format(JsonObject element);
+  private static String datacenterNames(JsonObject entry) {
+    return String.join(", ", entry.list("Datacenters").stream().map(JsonObject::textOf).toList());
   }
 
-  private void section(String title, List<JsonObject> elements, Formatter formatter) {
+  private void section(
+      String title, List<JsonObject> elements, Function<JsonObject, String> formatter) {
     if (!elements.isEmpty()) {
       line(title, "");
       for (JsonObject element : elements) {
-        text.append(indent).append(STEP).append(formatter.format(element)).append('\n');
+        text.append(indent).append(STEP).append(formatter.apply(element)).append('\n');
       }
     }
   }

@@ -38,9 +38,6 @@ public abstract class AclWriteCommand extends AclCommand {
   /// entry to change.
   protected abstract JsonObject entry(Client client, Terminal terminal);
 
-  /// Returns the id of the entry to change.
-  protected abstract String id(JsonObject entry);
-
   /// Processes the stored entry, and returns it as it is to be printed.
   protected JsonObject afterWrite(JsonObject stored) {
     return stored;
@@ -48,7 +45,6 @@ public abstract class AclWriteCommand extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean _ = isJson();
     String missing = missingFlag();
     if (!missing.isEmpty()) {
       terminal.error(missing);
@@ -58,7 +54,7 @@ public abstract class AclWriteCommand extends AclCommand {
       return ExitCode.FAILED;
     }
     sent = entry(client, terminal);
-    String path = creates ? kind.path() : kind.path(id(sent));
+    String path = creates ? kind.path() : kind.path(kind.id(sent));
     Response response = client.put(path).jsonBody(sent).sendOk();
     int status = show(afterWrite(response.object()), meta.isOn(), terminal);
     List<String> warnings = response.headers("X-Consul-Warning");

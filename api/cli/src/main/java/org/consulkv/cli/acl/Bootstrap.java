@@ -30,7 +30,6 @@ public final class Bootstrap extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean _ = isJson();
     JsonObject body = new JsonObject();
     if (!arguments.isEmpty()) {
       String file = arguments.getFirst();

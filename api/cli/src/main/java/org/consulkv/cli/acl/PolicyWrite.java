@@ -154,9 +154,4 @@ public final class PolicyWrite extends AclWriteCommand {
   private static String text(Flag flag, Terminal terminal) {
     return new String(InputFiles.dataOf(flag.text(), terminal), StandardCharsets.UTF_8);
   }
-
-  @Override
-  protected String id(JsonObject policy) {
-    return policy.text("ID");
-  }
 }

@@ -70,9 +70,4 @@ public final class RoleWrite extends AclWriteCommand {
     grants.addTemplates(role);
     return role;
   }
-
-  @Override
-  protected String id(JsonObject role) {
-    return role.text("ID");
-  }
 }

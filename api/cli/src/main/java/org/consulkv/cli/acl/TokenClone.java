@@ -31,7 +31,6 @@ public final class TokenClone extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean _ = isJson();
     if (!accessor.isById()) {
       return terminal.fail(accessor.missingFlag());
     }

@@ -80,11 +80,6 @@ public final class TokenCreate extends AclWriteCommand {
   }
 
   @Override
-  protected String id(JsonObject token) {
-    return token.text("AccessorID");
-  }
-
-  @Override
   protected JsonObject afterWrite(JsonObject token) {
     if (sink.text().isEmpty()) {
       return token;
@@ -98,7 +93,7 @@ public final class TokenCreate extends AclWriteCommand {
     } catch (IOException e) {
       throw new CommandError(
           "The token was created, but its secret was not saved: " + FileErrors.describe(e),
-          List.of("To see it, run: consul acl token read -id=" + id(token)));
+          List.of("To see it, run: consul acl token read -id=" + kind.id(token)));
     }
     return token.put("SecretID", "<hidden>");
   }

@@ -135,9 +135,4 @@ public final class TokenUpdate extends AclWriteCommand {
         .anyMatch(given ->
             given.flag().name().matches("accessor-id|append-.*|.*templated-policy(-file)?"));
   }
-
-  @Override
-  protected String id(JsonObject token) {
-    return token.text("AccessorID");
-  }
 }

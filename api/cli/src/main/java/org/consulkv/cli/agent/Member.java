@@ -1,6 +1,5 @@
 package org.consulkv.cli.agent;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.consulkv.protocol.json.JsonObject;
@@ -73,12 +72,6 @@ record Member(String name, String address, String status, JsonObject tags) {
 
   /// All tags as `name=value`, sorted by name.
   String allTags() {
-    List<String> names = tags.names();
-    Collections.sort(names);
-    StringBuilder text = new StringBuilder();
-    for (String name : names) {
-      text.append(text.isEmpty() ? "" : ",").append(name).append('=').append(tag(name));
-    }
-    return text.toString();
+    return String.join(",", tags.sortedNames().stream().map(it -> it + "=" + tag(it)).toList());
   }
 }

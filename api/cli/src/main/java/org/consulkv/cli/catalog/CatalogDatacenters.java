@@ -32,13 +32,8 @@ public final class CatalogDatacenters extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    Object names = client.get("/v1/catalog/datacenters").sendOk().json();
-    if (format.printed(JsonObject.listOf(names), terminal)) {
-      return ExitCode.OK;
-    }
-    for (Object name : JsonObject.listOf(names)) {
-      terminal.print(JsonObject.textOf(name));
-    }
+    var names = JsonObject.listOf(client.get("/v1/catalog/datacenters").sendOk().json());
+    format.print(names, names.stream().map(JsonObject::textOf), terminal);
     return ExitCode.OK;
   }
 }

@@ -1,9 +1,9 @@
 package org.consulkv.cli.catalog;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
@@ -78,10 +78,8 @@ public final class CatalogNodes extends ClientCommand {
     if (near.text().isEmpty()) {
       nodes.sort(Comparator.comparing((JsonObject node) -> node.text("Node")));
     }
-    if (format.printed(nodes, terminal)) {
-      return ExitCode.OK;
-    }
-    terminal.print(detailed.isOn() ? detailedTable(nodes, byService) : shortTable(nodes));
+    format.print(
+        nodes, detailed.isOn() ? detailedTable(nodes, byService) : shortTable(nodes), terminal);
     return ExitCode.OK;
   }
 
@@ -117,11 +115,9 @@ public final class CatalogNodes extends ClientCommand {
   }
 
   private static String pairs(JsonObject map) {
-    List<String> pairs = new ArrayList<>();
-    for (String name : map.names()) {
-      pairs.add(name + "=" + map.text(name));
-    }
-    Collections.sort(pairs);
-    return String.join(", ", pairs);
+    return map.names().stream()
+        .map(name -> name + "=" + map.text(name))
+        .sorted()
+        .collect(Collectors.joining(", "));
   }
 }

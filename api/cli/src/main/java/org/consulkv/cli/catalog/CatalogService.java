@@ -86,13 +86,13 @@ public final class CatalogService extends ClientCommand {
     if (hasVersions) {
       titles.add(VERSION_COLUMN, "Config");
     }
-    table.row(titles.toArray(String[]::new));
+    table.row(titles);
     for (int i = 0; i < instances.size(); i++) {
       List<String> cells = new ArrayList<>(cells(instances.get(i)));
       if (hasVersions) {
         cells.add(VERSION_COLUMN, RolloutText.version(readers.get(i)));
       }
-      table.row(cells.toArray(String[]::new));
+      table.row(cells);
     }
     return table;
   }

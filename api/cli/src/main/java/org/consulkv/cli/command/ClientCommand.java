@@ -12,13 +12,18 @@ import org.consulkv.protocol.http.RequestFailure;
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {
   private final ClientFlags clientFlags;
-  private final String failure;
+  private String failure;
 
   /// @param scope selects the common flags that the command accepts
   /// @param failure the start of the message if a request fails, such as "Error leaving"
   protected ClientCommand(RequestScope scope, String failure) {
     this.failure = failure;
     clientFlags = ClientFlags.declare(flags, scope);
+  }
+
+  /// Replaces the start of the message, once the command knows what it acts on.
+  protected final void failAs(String start) {
+    failure = start;
   }
 
   protected final String failure() {

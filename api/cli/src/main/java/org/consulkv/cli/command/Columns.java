@@ -12,7 +12,11 @@ public final class Columns {
   private final List<List<String>> rows = new ArrayList<>();
 
   public Columns row(String... cells) {
-    rows.add(List.of(cells));
+    return row(List.of(cells));
+  }
+
+  public Columns row(List<String> cells) {
+    rows.add(List.copyOf(cells));
     return this;
   }
 
@@ -39,11 +43,7 @@ public final class Columns {
   }
 
   private int[] widths() {
-    int most = 0;
-    for (List<String> row : rows) {
-      most = Math.max(most, row.size());
-    }
-    int[] widths = new int[most];
+    int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         widths[i] = Math.max(widths[i], width(row.get(i)));

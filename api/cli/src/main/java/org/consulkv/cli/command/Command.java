@@ -334,7 +334,7 @@ public abstract class Command {
   }
 
   /// @throws CommandError if there is more than one argument after the flags
-  protected static void refuseSecondArgument(List<String> arguments) {
+  public static void refuseSecondArgument(List<String> arguments) {
     if (arguments.size() > 1) {
       throw CommandError.surplus(TOO_MANY + " (expected 1, got " + arguments.size() + ")");
     }

@@ -1,5 +1,6 @@
 package org.consulkv.cli.command;
 
+import java.util.stream.Stream;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.protocol.json.JsonWriter;
 
@@ -42,6 +43,13 @@ public final class OutputFormat {
   public void print(Object json, String text, Terminal terminal) {
     if (!printed(json, terminal)) {
       terminal.print(text);
+    }
+  }
+
+  /// Prints the result as JSON, or the lines, of which there may be none.
+  public void print(Object json, Stream<String> lines, Terminal terminal) {
+    if (!printed(json, terminal)) {
+      lines.forEach(terminal::print);
     }
   }
 

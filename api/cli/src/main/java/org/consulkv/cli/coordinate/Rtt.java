@@ -51,17 +51,9 @@ public final class Rtt extends ClientCommand {
     var millis = new JsonNumber(String.format(Locale.ROOT, "%.3f", from.secondsTo(to) * 1000));
     JsonObject json =
         new JsonObject().put("From", first).put("To", second).put("Milliseconds", millis);
-    if (format.printed(json, terminal)) {
-      return ExitCode.OK;
-    }
-    terminal.print(
-        String.format(
-            Locale.ROOT,
-            "Estimated %s <-> %s rtt: %.3f ms (using %s coordinates)",
-            first,
-            second,
-            from.secondsTo(to) * 1000,
-            wan.isOn() ? "WAN" : "LAN"));
+    String pool = wan.isOn() ? "WAN" : "LAN";
+    String text = "Estimated " + first + " <-> " + second + " rtt: " + millis.text();
+    format.print(json, text + " ms (using " + pool + " coordinates)", terminal);
     return ExitCode.OK;
   }
 

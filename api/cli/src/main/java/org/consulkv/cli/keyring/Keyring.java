@@ -2,6 +2,7 @@ package org.consulkv.cli.keyring;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -64,11 +65,9 @@ public final class Keyring extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    int operations = 0;
-    for (Flag operation : List.of(install, use, remove)) {
-      operations += operation.text().isEmpty() ? 0 : 1;
-    }
-    operations += (list.isOn() ? 1 : 0) + (listPrimary.isOn() ? 1 : 0);
+    long operations =
+        Stream.of(install, use, remove).filter(it -> !it.text().isEmpty()).count()
+            + Stream.of(list, listPrimary).filter(Flag::isOn).count();
     if (operations == 0) {
       terminal.usage(shortHelp());
       terminal.hint("Give one of -list, -list-primary, -install, -use and -remove.");
@@ -112,9 +111,8 @@ public final class Keyring extends ClientCommand {
   }
 
   private Request relayed(Request request) {
-    return relayFactor.number() == 0
-        ? request
-        : request.param("relay-factor", Long.toString(relayFactor.number()));
+    request.paramIf(relayFactor.number() != 0, "relay-factor", Long.toString(relayFactor.number()));
+    return request;
   }
 
   private int show(Client client, Terminal terminal) {

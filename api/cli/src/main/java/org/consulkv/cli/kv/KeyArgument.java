@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
@@ -24,9 +25,7 @@ final class KeyArgument {
   /// @return empty if it is missing; without a leading slash, because no key starts with one
   /// @throws CommandError if there are too many arguments
   static String of(List<String> arguments) {
-    if (arguments.size() > 1) {
-      throw CommandError.surplus("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
+    Command.refuseSecondArgument(arguments);
     String key = arguments.isEmpty() ? "" : arguments.getFirst();
     return key.startsWith("/") ? key.substring(1) : key;
   }

@@ -60,26 +60,22 @@ public final class KvDelete extends ClientCommand {
     if (!error.isEmpty()) {
       return terminal.fail(error);
     }
-    try {
-      Request request = client.delete("/v1/kv/" + PercentEncoding.key(key));
-      request.paramIf(message.isSet(), "message", message.text());
-      int status =
-          recurse.isOn()
-              ? deleteTree(client, request, key, terminal)
-              : delete(request, key, terminal);
-      if (status == ExitCode.OK && !recurse.isOn()) {
-        if (key.endsWith("/")) {
-          noteRemainingKeys(client, key, terminal);
-        } else {
-          KeyArgument.noteFolder(client, key, terminal);
-        }
+    failAs("Error! Did not delete " + (recurse.isOn() ? "prefix " : "key ") + key);
+    Request request = client.delete("/v1/kv/" + PercentEncoding.key(key));
+    request.paramIf(message.isSet(), "message", message.text());
+    int status =
+        recurse.isOn()
+            ? deleteTree(client, request, key, terminal)
+            : delete(request, key, terminal);
+    if (status == ExitCode.OK && !recurse.isOn()) {
+      if (key.endsWith("/")) {
+        noteRemainingKeys(client, key, terminal);
+      } else {
+        KeyArgument.noteFolder(client, key, terminal);
       }
-      KeyArgument.noteWildcard(key, terminal);
-      return status;
-    } catch (ClientError e) {
-      String what = recurse.isOn() ? "prefix " : "key ";
-      return terminal.fail("Error! Did not delete " + what + key + ": " + e.text());
     }
+    KeyArgument.noteWildcard(key, terminal);
+    return status;
   }
 
   /// The hint is no complete command, which without `-datacenter` might delete other keys.

@@ -86,12 +86,9 @@ public final class KvGet extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    String key = KeyArgument.of(arguments);
-    if (key.isEmpty() && !keys.isOn() && !recurse.isOn()) {
-      return terminal.fail("Error! Missing KEY argument");
-    }
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(key));
     boolean list = keys.isOn() || recurse.isOn();
+    String key = KeyArgument.required(arguments, list);
+    Request request = client.get("/v1/kv/" + PercentEncoding.key(key));
     if (raw.isOn() && (list || detailed.isOn() || base64.isOn() || ttl.isOn() || format.isJson())) {
       return terminal.fail(
           "Error! -raw prints one value as it is: remove it, or -keys, -recurse, -detailed,"
@@ -115,18 +112,18 @@ public final class KvGet extends ClientCommand {
     if (!allNames && (keys.isOn() || hasListFlags()) && !separator.text().isEmpty()) {
       request.param("separator", separator.text());
     }
+    request.paramIf(list, keys.isOn() ? "keys" : "recurse", "");
     if (count.isOn()) {
       return printCount(request, terminal);
     }
+    request.paramIf(!keys.isOn() && detailed.isOn() && !at.isSet(), "details", "");
     if (format.isJson()) {
       return printJson(client, request, key, terminal);
     }
     if (keys.isOn()) {
       return printKeys(request, terminal);
     }
-    if (detailed.isOn() && !at.isSet()) {
-      request.param("details", "");
-    }
+
     return recurse.isOn() ? printTree(request, terminal) : printOne(client, request, key, terminal);
   }
 
@@ -150,7 +147,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printCount(Request request, Terminal terminal) {
-    request.param(keys.isOn() ? "keys" : "recurse", "").param("count", "");
+    request.param("count", "");
     if (!(request.sendOk().json() instanceof JsonObject result)) {
       return terminal.fail("Error! The servers do not support -count");
     }
@@ -188,12 +185,7 @@ public final class KvGet extends ClientCommand {
 
   private int printJson(Client client, Request request, String key, Terminal terminal) {
     boolean list = keys.isOn() || recurse.isOn();
-    if (list) {
-      request.param(keys.isOn() ? "keys" : "recurse", "");
-    }
-    if (!keys.isOn() && detailed.isOn() && !at.isSet()) {
-      request.param("details", "");
-    }
+
     try (Response response = Download.of(send(request, terminal))) {
       Iterator<Object> entries = KvPair.elements(response);
       if (!list && !entries.hasNext()) {
@@ -205,18 +197,14 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printKeys(Request request, Terminal terminal) {
-    try (Response response = Download.of(send(request.param("keys", ""), terminal))) {
-      if (response.status() != KvPair.NOT_FOUND) {
-        for (Object key = response.nextElement(); key != null; key = response.nextElement()) {
-          terminal.printData(JsonObject.textOf(key));
-        }
-      }
+    try (Response response = Download.of(send(request, terminal))) {
+      KvPair.elements(response).forEachRemaining(key -> terminal.printData(JsonObject.textOf(key)));
     }
     return ExitCode.OK;
   }
 
   private int printTree(Request request, Terminal terminal) {
-    try (Response response = Download.of(send(request.param("recurse", ""), terminal))) {
+    try (Response response = Download.of(send(request, terminal))) {
       boolean first = true;
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (!first && detailed.isOn()) {

@@ -82,9 +82,9 @@ public final class KvHistory extends ClientCommand {
       columns.add("Message");
     }
     columns.add("Value");
-    Columns table = new Columns().row(columns.toArray(new String[0]));
+    Columns table = new Columns().row(columns);
     for (JsonObject version : versions) {
-      table.row(columns.stream().map(column -> cell(version, column)).toArray(String[]::new));
+      table.row(columns.stream().map(column -> cell(version, column)).toList());
     }
     terminal.print(table.toString());
     return ExitCode.OK;
@@ -98,11 +98,7 @@ public final class KvHistory extends ClientCommand {
     if (column.equals("Value")) {
       return version.isTrue("Deleted") ? "(deleted)" : preview(version.object("KV").text("Value"));
     }
-    return orDash(Quoting.printable(version.text(column)));
-  }
-
-  private static String orDash(String text) {
-    return text.isEmpty() ? "-" : text;
+    return version.text(column).isEmpty() ? "-" : Quoting.printable(version.text(column));
   }
 
   /// The start of a value, quoted, on one line.

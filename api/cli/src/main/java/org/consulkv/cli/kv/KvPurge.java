@@ -9,6 +9,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul kv purge`.
@@ -35,9 +36,8 @@ public final class KvPurge extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    Object result =
-        client.put("/v1/kv-purge/" + PercentEncoding.key(key)).param("details", "").sendOk().json();
-    JsonObject details = result instanceof JsonObject known ? known : new JsonObject();
+    Request request = client.put("/v1/kv-purge/" + PercentEncoding.key(key));
+    JsonObject details = request.param("details", "").sendOk().object();
     boolean isUnknown = details.isTrue("UnknownKey");
     if (isUnknown) {
       terminal.error("Error! No key or history exists for: " + key + ". Check its exact name.");

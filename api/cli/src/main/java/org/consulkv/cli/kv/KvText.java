@@ -17,11 +17,7 @@ final class KvText {
 
   /// Returns `key:value`.
   static byte[] line(KvPair pair, boolean base64) {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    line.writeBytes(bytes(pair.key()));
-    line.write(':');
-    line.writeBytes(value(pair, base64));
-    return line.toByteArray();
+    return concat(pair.key() + ":", value(pair, base64));
   }
 
   /// Returns one line for each field, without a line break at the end.
@@ -43,26 +39,21 @@ final class KvText {
     if (value.length == 0) {
       return bytes(text.append("Value").toString());
     }
-    column(text, "Value");
-    ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    lines.writeBytes(bytes(text.toString()));
-    lines.writeBytes(value);
-    return lines.toByteArray();
+    return concat(text.append("Value").repeat(' ', COLUMN - "Value".length()).toString(), value);
   }
 
   private static void append(StringBuilder text, String name, String value) {
-    column(text, name);
-    text.append(value).append('\n');
-  }
-
-  private static void column(StringBuilder text, String name) {
-    text.append(name);
-    for (int i = name.length(); i < COLUMN; i++) {
-      text.append(' ');
-    }
+    text.append(name).repeat(' ', COLUMN - name.length()).append(value).append('\n');
   }
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static byte[] concat(String text, byte[] value) {
+    var joined = new ByteArrayOutputStream();
+    joined.writeBytes(bytes(text));
+    joined.writeBytes(value);
+    return joined.toByteArray();
   }
 }

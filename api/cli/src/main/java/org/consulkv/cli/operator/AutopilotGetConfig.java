@@ -45,13 +45,9 @@ public final class AutopilotGetConfig extends ClientCommand {
       String value = config.text(name);
       terminal.print(name + " = " + (value.isEmpty() ? "0" : value));
     }
-    print(terminal, config, "RedundancyZoneTag");
+    terminal.print("RedundancyZoneTag = " + Quoting.go(config.text("RedundancyZoneTag")));
     terminal.print("DisableUpgradeMigration = " + config.isTrue("DisableUpgradeMigration"));
-    print(terminal, config, "UpgradeVersionTag");
+    terminal.print("UpgradeVersionTag = " + Quoting.go(config.text("UpgradeVersionTag")));
     return ExitCode.OK;
-  }
-
-  private static void print(Terminal terminal, JsonObject config, String name) {
-    terminal.print(name + " = " + Quoting.go(config.text(name)));
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.cli.operator;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -46,63 +47,47 @@ public final class AutopilotState extends ClientCommand {
   }
 
   private static String pretty(JsonObject state) {
-    StringBuilder text = new StringBuilder();
-    line(text, "Healthy:                      ", state.text("Healthy"));
-    line(text, "Failure Tolerance:            ", state.text("FailureTolerance"));
-    line(text, "Optimistic Failure Tolerance: ", zero(state.text("OptimisticFailureTolerance")));
-    line(text, "Leader:                       ", state.text("Leader"));
-    list(text, "Voters:", state, "Voters");
-    list(text, "Standbys:", state, "Standbys");
-    list(text, "ReadReplicas:", state, "ReadReplicas");
-    text.append("Servers:\n");
-    JsonObject servers = state.object("Servers");
-    for (String id : servers.sortedNames()) {
-      server(text, id, servers.object(id));
-    }
-    text.setLength(text.length() - 1);
-    return text.toString();
-  }
-
-  private static void server(StringBuilder text, String id, JsonObject server) {
-    text.append("   ").append(id).append('\n');
-    line(text, "      Name:            ", server.text("Name"));
-    line(text, "      Address:         ", server.text("Address"));
-    line(text, "      Version:         ", server.text("Version"));
-    line(text, "      Status:          ", server.text("Status"));
-    line(text, "      Node Type:       ", server.text("NodeType"));
-    line(text, "      Node Status:     ", server.text("NodeStatus"));
-    line(text, "      Healthy:         ", server.text("Healthy"));
-    if (server.get("Condition") instanceof JsonObject condition) {
-      line(text, "      Condition:       ", RaftListPeers.conditionText(condition));
-    }
-    line(text, "      Last Contact:    ", server.text("LastContact"));
-    line(text, "      Last Term:       ", server.text("LastTerm"));
-    line(text, "      Last Index:      ", server.text("LastIndex"));
-    JsonObject meta = server.object("Meta");
-    if (!meta.names().isEmpty()) {
-      text.append("      Meta\n");
-      for (String name : meta.sortedNames()) {
-        line(text, "         " + Quoting.go(name) + ": ", Quoting.go(meta.text(name)));
+    List<String> lines = new ArrayList<>();
+    String optimistic = state.text("OptimisticFailureTolerance");
+    lines.add("Healthy:                      " + state.text("Healthy"));
+    lines.add("Failure Tolerance:            " + state.text("FailureTolerance"));
+    lines.add("Optimistic Failure Tolerance: " + (optimistic.isEmpty() ? "0" : optimistic));
+    lines.add("Leader:                       " + state.text("Leader"));
+    for (String group : List.of("Voters", "Standbys", "ReadReplicas")) {
+      if (!state.list(group).isEmpty()) {
+        lines.add(group + ":");
+        state.list(group).forEach(id -> lines.add("   " + id));
       }
     }
-  }
-
-  private static void list(StringBuilder text, String heading, JsonObject state, String name) {
-    List<?> ids = state.list(name);
-    if (ids.isEmpty()) {
-      return;
+    lines.add("Servers:");
+    JsonObject servers = state.object("Servers");
+    for (String id : servers.sortedNames()) {
+      server(lines, id, servers.object(id));
     }
-    text.append(heading).append('\n');
-    for (Object id : ids) {
-      text.append("   ").append(id).append('\n');
+    return String.join("\n", lines);
+  }
+
+  private static void server(List<String> lines, String id, JsonObject server) {
+    lines.add("   " + id);
+    lines.add("      Name:            " + server.text("Name"));
+    lines.add("      Address:         " + server.text("Address"));
+    lines.add("      Version:         " + server.text("Version"));
+    lines.add("      Status:          " + server.text("Status"));
+    lines.add("      Node Type:       " + server.text("NodeType"));
+    lines.add("      Node Status:     " + server.text("NodeStatus"));
+    lines.add("      Healthy:         " + server.text("Healthy"));
+    if (server.get("Condition") instanceof JsonObject condition) {
+      lines.add("      Condition:       " + RaftListPeers.conditionText(condition));
     }
-  }
-
-  private static void line(StringBuilder text, String heading, String value) {
-    text.append(heading).append(value).append('\n');
-  }
-
-  private static String zero(String number) {
-    return number.isEmpty() ? "0" : number;
+    lines.add("      Last Contact:    " + server.text("LastContact"));
+    lines.add("      Last Term:       " + server.text("LastTerm"));
+    lines.add("      Last Index:      " + server.text("LastIndex"));
+    JsonObject meta = server.object("Meta");
+    if (!meta.names().isEmpty()) {
+      lines.add("      Meta");
+      for (String name : meta.sortedNames()) {
+        lines.add("         " + Quoting.go(name) + ": " + Quoting.go(meta.text(name)));
+      }
+    }
   }
 }

@@ -1,7 +1,5 @@
 package org.consulkv.cli.operator;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -12,6 +10,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.json.JsonObject;
 
 /// `consul operator limit set`.
 public final class LimitSet extends ClientCommand {
@@ -47,7 +46,7 @@ public final class LimitSet extends ClientCommand {
     if (rate.number() < 1) {
       return terminal.fail("Must specify a -rate of at least 1 request per second");
     }
-    client.put(path).body(("{\"Rate\":" + rate.number() + "}").getBytes(UTF_8)).sendOk().close();
+    client.put(path).jsonBody(new JsonObject().put("Rate", rate.number())).sendOk().close();
     terminal.print(
         "Limited token "
             + arguments.getFirst()

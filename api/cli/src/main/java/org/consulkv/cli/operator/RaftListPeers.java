@@ -18,7 +18,6 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /// `consul operator raft list-peers`.
 public final class RaftListPeers extends ClientCommand {
@@ -46,11 +45,17 @@ public final class RaftListPeers extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    Object answer = configuration(client, terminal);
-    noteUnreachable(answer, terminal);
+    List<JsonObject> servers = servers(client, terminal);
+    noteUnreachable(servers, terminal);
     Map<String, JsonObject> health = detailed.isOn() ? health(client) : Map.of();
     if (format.isJson()) {
-      OutputFormat.printJson(json(answer, health), terminal);
+      for (JsonObject server : servers) {
+        JsonObject report = health.get(server.text("ID"));
+        if (report != null) {
+          server.put("LastIndex", report.number("LastIndex"));
+        }
+      }
+      OutputFormat.printJson(servers, terminal);
       return ExitCode.OK;
     }
     var table = new Columns();
@@ -59,28 +64,25 @@ public final class RaftListPeers extends ClientCommand {
     if (detailed.isOn()) {
       head.addAll(List.of("Commit Index", "Trails Leader By"));
     }
-    table.row(head.toArray(String[]::new));
-    if (answer instanceof JsonObject configuration) {
-      for (JsonObject server : configuration.objects("Servers")) {
-        List<String> row =
-            new ArrayList<>(
-                List.of(
-                    server.text("Node").isEmpty() ? "(unknown)" : server.text("Node"),
-                    server.text("ID"),
-                    server.text("Address"),
-                    server.isTrue("Leader") ? "leader" : "follower",
-                    server.isTrue("Voter") ? "true" : "false",
-                    server.text("ProtocolVersion").isEmpty()
-                        ? "<=1"
-                        : server.text("ProtocolVersion")));
-        if (detailed.isOn()) {
-          row.addAll(progress(server.text("ID"), health));
-        }
-        table.row(row.toArray(String[]::new));
-        if (server.get("Condition") instanceof JsonObject condition) {
-          terminal.error(
-              "Warning: " + row.getFirst() + " is degraded: " + conditionText(condition));
-        }
+    table.row(head);
+    for (JsonObject server : servers) {
+      List<String> row =
+          new ArrayList<>(
+              List.of(
+                  server.text("Node").isEmpty() ? "(unknown)" : server.text("Node"),
+                  server.text("ID"),
+                  server.text("Address"),
+                  server.isTrue("Leader") ? "leader" : "follower",
+                  server.isTrue("Voter") ? "true" : "false",
+                  server.text("ProtocolVersion").isEmpty()
+                      ? "<=1"
+                      : server.text("ProtocolVersion")));
+      if (detailed.isOn()) {
+        row.addAll(progress(server.text("ID"), health));
+      }
+      table.row(row);
+      if (server.get("Condition") instanceof JsonObject condition) {
+        terminal.error("Warning: " + row.getFirst() + " is degraded: " + conditionText(condition));
       }
     }
     terminal.print(Color.statusColumn(table.toString(), "State", terminal));
@@ -88,44 +90,31 @@ public final class RaftListPeers extends ClientCommand {
   }
 
   /// Without a leader the command fails, but first names the peers that are missing.
-  private static @Nullable Object configuration(Client client, Terminal terminal) {
+  private static List<JsonObject> servers(Client client, Terminal terminal) {
     try {
-      return client.get(PATH).sendOk().json();
+      return client.get(PATH).sendOk().object().objects("Servers");
     } catch (ClientError e) {
       if (e.kind() == FailureKind.NO_LEADER) {
         try (Response stale = client.get(PATH).param("stale", "").send()) {
-          noteUnreachable(stale.status() == 200 ? stale.json() : null, terminal);
+          noteUnreachable(
+              stale.status() == 200 ? stale.object().objects("Servers") : List.of(), terminal);
         }
       }
       throw e;
     }
   }
 
-  private static void noteUnreachable(@Nullable Object answer, Terminal terminal) {
-    if (answer instanceof JsonObject configuration) {
-      for (JsonObject server : configuration.objects("Servers")) {
-        if (server.isTrue("Unreachable")) {
-          terminal.error(
-              "Warning: "
-                  + server.text("Node")
-                  + " at "
-                  + server.text("Address")
-                  + " is unreachable");
-        }
-      }
-    }
-  }
-
-  private static List<JsonObject> json(@Nullable Object answer, Map<String, JsonObject> health) {
-    List<JsonObject> servers =
-        answer instanceof JsonObject configuration ? configuration.objects("Servers") : List.of();
+  private static void noteUnreachable(List<JsonObject> servers, Terminal terminal) {
     for (JsonObject server : servers) {
-      JsonObject report = health.get(server.text("ID"));
-      if (report != null) {
-        server.put("LastIndex", report.number("LastIndex"));
+      if (server.isTrue("Unreachable")) {
+        terminal.error(
+            "Warning: "
+                + server.text("Node")
+                + " at "
+                + server.text("Address")
+                + " is unreachable");
       }
     }
-    return servers;
   }
 
   static String conditionText(JsonObject condition) {
@@ -141,9 +130,7 @@ public final class RaftListPeers extends ClientCommand {
     Response response = client.get("/v1/operator/autopilot/health").send();
     response.expect(200, 429);
     Map<String, JsonObject> servers = new HashMap<>();
-    if (response.json() instanceof JsonObject report) {
-      report.objects("Servers").forEach(server -> servers.put(server.text("ID"), server));
-    }
+    response.object().objects("Servers").forEach(server -> servers.put(server.text("ID"), server));
     return servers;
   }
 

@@ -9,13 +9,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
@@ -89,24 +90,16 @@ public final class RaftRecover extends Command {
       server.write(target, file + "\n");
       terminal.print("\nWritten to " + target + ". Start the server now.");
       return ExitCode.OK;
-    } catch (RecoveryError problem) {
-      return terminal.fail("Error recovering: " + problem.getMessage());
+
     } catch (IOException e) {
       return terminal.fail("Error recovering: " + FileErrors.describe(e));
     }
   }
 
-  /// An error that prevents the recovery. Nothing was changed.
-  private static final class RecoveryError extends Exception {
-    RecoveryError(String message) {
-      super(message, null, false, false);
-    }
-  }
-
-  private static String ownId(Path directory) throws RecoveryError, IOException {
+  private static String ownId(Path directory) throws IOException {
     Path file = directory.resolve("node-id");
     if (!Files.isDirectory(directory.resolve("raft")) || !Files.exists(file)) {
-      throw new RecoveryError(directory + " is not the data directory of a server");
+      throw failure(directory + " is not the data directory of a server");
     }
     return Files.readString(file).strip();
   }
@@ -123,7 +116,7 @@ public final class RaftRecover extends Command {
         .orElse("Its log is empty: a cluster that continues with it has lost all data.");
   }
 
-  private static void requireStopped(Path directory) throws RecoveryError, IOException {
+  private static void requireStopped(Path directory) throws IOException {
     try (FileChannel lock =
             FileChannel.open(
                 directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -136,34 +129,33 @@ public final class RaftRecover extends Command {
     }
   }
 
-  private static RecoveryError inUse(Path directory) {
-    return new RecoveryError("an agent is using " + directory + "; stop it first");
+  private static CommandError inUse(Path directory) {
+    return failure("an agent is using " + directory + "; stop it first");
   }
 
-  private List<JsonObject> servers(String own) throws RecoveryError {
+  private List<JsonObject> servers(String own) {
     List<JsonObject> servers = new ArrayList<>();
     if (peers.all().isEmpty()) {
       servers.add(server(own, address.text()));
     }
     for (String peer : peers.all()) {
-      var parts =
-          Optional.of(PEER.matcher(peer))
-              .filter(java.util.regex.Matcher::matches)
-              .orElseThrow(
-                  () -> new RecoveryError("-peer must be ID@IP:PORT, not \"" + peer + "\""));
+      Matcher parts = PEER.matcher(peer);
+      if (!parts.matches()) {
+        throw failure("-peer must be ID@IP:PORT, not \"" + peer + "\"");
+      }
       servers.add(server(parts.group("id"), parts.group("address")));
     }
     if (servers.stream().noneMatch(server -> server.text("id").equals(own))) {
-      throw new RecoveryError("this server (" + own + ") is not in the list of servers");
+      throw failure("this server (" + own + ") is not in the list of servers");
     }
     return servers;
   }
 
   private static JsonObject server(String id, String address) {
-    JsonObject server = new JsonObject();
-    server.put("id", id);
-    server.put("address", address);
-    server.put("non_voter", false);
-    return server;
+    return new JsonObject().put("id", id).put("address", address).put("non_voter", false);
+  }
+
+  private static CommandError failure(String reason) {
+    return new CommandError("Error recovering: " + reason);
   }
 }

@@ -49,16 +49,13 @@ public final class UsageInstances extends ClientCommand {
       return terminal.fail("Cannot specify both -billable and -connect");
     }
     Request request = client.get("/v1/operator/usage");
-    Object answer = (all.isOn() ? request.param("global", "true") : request).sendOk().json();
-    Map<String, JsonObject> usage = new TreeMap<>();
-    if (answer instanceof JsonObject body) {
-      if (format.printed(body.object("Usage"), terminal)) {
-        return ExitCode.OK;
-      }
-      body.object("Usage")
-          .names()
-          .forEach(name -> usage.put(name, body.object("Usage").object(name)));
+    request.paramIf(all.isOn(), "global", "true");
+    JsonObject answer = request.sendOk().object().object("Usage");
+    if (format.printed(answer, terminal)) {
+      return ExitCode.OK;
     }
+    Map<String, JsonObject> usage = new TreeMap<>();
+    answer.names().forEach(name -> usage.put(name, answer.object(name)));
     List<String> blocks = new ArrayList<>();
     if (!connect.isOn()) {
       blocks.addAll(List.of(totals(usage), services(usage), nodes(usage)));

@@ -1,6 +1,5 @@
 package org.consulkv.cli.snapshot;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -61,16 +60,10 @@ final class SnapshotContents implements StateReader.Visitor {
   }
 
   static long bytes(List<Total> totals) {
-    long bytes = 0;
-    for (Total total : totals) {
-      bytes += total.bytes();
-    }
-    return bytes;
+    return totals.stream().mapToLong(Total::bytes).sum();
   }
 
   private static List<Total> sorted(Map<String, Total> totals) {
-    List<Total> sorted = new ArrayList<>(totals.values());
-    sorted.sort(Total.LARGEST_FIRST);
-    return sorted;
+    return totals.values().stream().sorted(Total.LARGEST_FIRST).toList();
   }
 }

@@ -124,9 +124,4 @@ final class AuthMethodWrite extends AclWriteCommand {
       throw new CommandError("Error parsing JSON for -config: " + e.text());
     }
   }
-
-  @Override
-  protected String id(JsonObject method) {
-    return method.text("Name");
-  }
 }

@@ -105,9 +105,4 @@ final class BindingRuleWrite extends AclWriteCommand {
     }
     return rule;
   }
-
-  @Override
-  protected String id(JsonObject rule) {
-    return rule.text("ID");
-  }
 }

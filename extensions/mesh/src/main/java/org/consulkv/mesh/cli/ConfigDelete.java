@@ -10,7 +10,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.services.HclReader;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -65,15 +64,13 @@ public final class ConfigDelete extends ClientCommand {
     if (cas.isOn()) {
       request.param("cas", Long.toUnsignedString(modifyIndex.number()));
     }
-    try {
-      String answer = request.sendOk().text().strip();
-      if (cas.isOn() && !answer.equals("true")) {
-        return terminal.fail(
-            "Config entry not deleted: " + label + ": its ModifyIndex is not the expected one");
-      }
-    } catch (ClientError e) {
-      return terminal.fail("Error deleting config entry " + label + ": " + e.text());
+    failAs("Error deleting config entry " + label);
+    String answer = request.sendOk().text().strip();
+    if (cas.isOn() && !answer.equals("true")) {
+      return terminal.fail(
+          "Config entry not deleted: " + label + ": its ModifyIndex is not the expected one");
     }
+
     terminal.print("Config entry deleted: " + label);
     return ExitCode.OK;
   }

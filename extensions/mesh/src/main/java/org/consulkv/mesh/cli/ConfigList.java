@@ -42,13 +42,9 @@ public final class ConfigList extends ClientCommand {
     }
     Request request = client.get("/v1/config/" + PercentEncoding.key(kind.text()));
     request.paramIfGiven("filter", filter.text());
-    Object entries = request.sendOk().json();
-    if (format.printed(JsonObject.objectsOf(entries), terminal)) {
-      return ExitCode.OK;
-    }
-    for (JsonObject entry : JsonObject.objectsOf(entries)) {
-      terminal.print(entry.text(entry.has("Name") ? "Name" : "Kind"));
-    }
+    List<JsonObject> entries = request.sendOk().objects();
+    format.print(
+        entries, entries.stream().map(it -> it.text(it.has("Name") ? "Name" : "Kind")), terminal);
     return ExitCode.OK;
   }
 

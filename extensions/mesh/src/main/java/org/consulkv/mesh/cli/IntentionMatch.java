@@ -51,12 +51,7 @@ final class IntentionMatch extends ClientCommand {
             .param("by", source.isOn() ? "source" : "destination")
             .param("name", name);
     List<JsonObject> matches = ConnectCommands.object(request.sendOk().json()).objects(name);
-    if (format.printed(matches, terminal)) {
-      return ExitCode.OK;
-    }
-    for (JsonObject intention : matches) {
-      terminal.print(Intentions.describe(intention));
-    }
+    format.print(matches, matches.stream().map(Intentions::describe), terminal);
     return ExitCode.OK;
   }
 }
