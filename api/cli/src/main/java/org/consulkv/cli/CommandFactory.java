@@ -22,7 +22,9 @@ import org.consulkv.cli.catalog.CatalogService;
 import org.consulkv.cli.catalog.CatalogServices;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ProgramVersion;
-import org.consulkv.cli.completion.CompletionCommands;
+import org.consulkv.cli.completion.CompletionInstall;
+import org.consulkv.cli.completion.CompletionScript;
+import org.consulkv.cli.completion.Shell;
 import org.consulkv.cli.coordinate.Rtt;
 import org.consulkv.cli.debug.Debug;
 import org.consulkv.cli.demo.Demo;
@@ -144,8 +146,10 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "catalog nodes" -> new CatalogNodes();
       case "catalog service" -> new CatalogService();
       case "catalog services" -> new CatalogServices();
-      case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
-          CompletionCommands.find(name);
+      case "completion bash" -> new CompletionScript(Shell.BASH);
+      case "completion zsh" -> new CompletionScript(Shell.ZSH);
+      case "completion install" -> new CompletionInstall(true);
+      case "completion uninstall" -> new CompletionInstall(false);
 
       case "demo" -> new Demo();
       case "demo kill" -> new DemoFault("kill");

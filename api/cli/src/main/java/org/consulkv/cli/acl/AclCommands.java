@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import java.util.Locale;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.services.HclReader;
 
@@ -33,15 +34,8 @@ public final class AclCommands {
   /// Returns one of the commands that exist for all kinds of entries, such as `acl role read`.
   public static Command generic(String name) {
     int last = name.lastIndexOf(' ');
-    AclKind kind =
-        switch (name.substring(0, last)) {
-          case "acl token" -> AclKind.TOKEN;
-          case "acl policy" -> AclKind.POLICY;
-          case "acl role" -> AclKind.ROLE;
-          case "acl auth-method" -> AclKind.AUTH_METHOD;
-          case "acl binding-rule" -> AclKind.BINDING_RULE;
-          default -> throw new IllegalArgumentException("unknown command: " + name);
-        };
+    String word = name.substring("acl ".length(), last);
+    AclKind kind = AclKind.valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
     return switch (name.substring(last + 1)) {
       case "read" -> new AclRead(kind);
       case "delete" -> new AclDelete(kind);

@@ -10,19 +10,17 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.jspecify.annotations.Nullable;
 
 /// `consul acl KIND list`.
 public final class AclList extends AclCommand {
   private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
-  private final @Nullable Flag method;
+  private final Flag method =
+      flags
+          .when(kind == AclKind.BINDING_RULE)
+          .string("method", "NAME", "Restricts the list to one auth method");
 
   public AclList(AclKind kind) {
     super(kind, RequestScope.NAMESPACE, "Failed to retrieve the " + kind.label() + " list");
-    method =
-        kind == AclKind.BINDING_RULE
-            ? flags.string("method", "NAME", "Restricts the list to one auth method")
-            : null;
   }
 
   @Override
@@ -39,9 +37,7 @@ public final class AclList extends AclCommand {
     boolean withMeta = meta.isOn(); // JSON always has it
 
     Request request = client.get(kind.listPath());
-    if (method != null && method.isSet()) {
-      request.param("authmethod", method.text());
-    }
+    request.paramIf(method.isSet(), "authmethod", method.text());
     Object answer = request.sendOk().json();
     List<JsonObject> entries = JsonObject.objectsOf(answer);
     if (isJson()) {

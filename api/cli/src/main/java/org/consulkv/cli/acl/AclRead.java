@@ -8,23 +8,21 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /// `consul acl KIND read`.
 public final class AclRead extends AclCommand {
   private final EntryFlags entry;
   private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
-  private final @Nullable Flag self;
-  private final @Nullable Flag expanded;
+  private final Flag self =
+      flags.when(kind == AclKind.TOKEN).toggle("self", "Reads the caller's own token");
+  private final Flag expanded =
+      flags
+          .when(kind == AclKind.TOKEN)
+          .toggle("expanded", "Also prints the token's roles and rules; not with -self");
 
   public AclRead(AclKind kind) {
     super(kind, RequestScope.NAMESPACE, "Error reading " + kind.label());
     entry = new EntryFlags(flags, kind);
-    self = kind == AclKind.TOKEN ? flags.toggle("self", "Reads the caller's own token") : null;
-    expanded =
-        kind == AclKind.TOKEN
-            ? flags.toggle("expanded", "Also prints the token's roles and rules; not with -self")
-            : null;
   }
 
   @Override
@@ -38,8 +36,8 @@ public final class AclRead extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean expands = expanded != null && expanded.isOn();
-    if (self != null && self.isOn()) {
+    boolean expands = expanded.isOn();
+    if (self.isOn()) {
       if (expands) {
         return terminal.fail("Cannot combine -self with -expanded");
       }

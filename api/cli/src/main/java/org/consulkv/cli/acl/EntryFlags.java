@@ -4,31 +4,28 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
-import org.jspecify.annotations.Nullable;
 
 /// The flags that select an entry of the ACL system by its id or name.
 final class EntryFlags {
   private final AclKind kind;
-  private final @Nullable Flag id;
-  private final @Nullable Flag accessorId;
-  private final @Nullable Flag name;
+  private final Flag id;
+  private final Flag accessorId;
+  private final Flag name;
 
   EntryFlags(FlagSet flags, AclKind kind) {
     this.kind = kind;
     id =
-        kind == AclKind.AUTH_METHOD
-            ? null
-            : flags.string(
-                "id", "ID", "Selects the " + kind.label() + " by its ID or an ID prefix");
+        flags
+            .when(kind != AclKind.AUTH_METHOD)
+            .string("id", "ID", "Selects the " + kind.label() + " by its ID or an ID prefix");
     accessorId =
-        kind == AclKind.TOKEN
-            ? flags.string(
-                "accessor-id", "ID", "Selects the token like -id; use only one of the two")
-            : null;
+        flags
+            .when(kind == AclKind.TOKEN)
+            .string("accessor-id", "ID", "Selects the token like -id; use only one of the two");
     name =
-        kind == AclKind.AUTH_METHOD || kind.hasName()
-            ? flags.string("name", "NAME", "Selects the " + kind.label() + " by its name")
-            : null;
+        flags
+            .when(kind == AclKind.AUTH_METHOD || kind.hasName())
+            .string("name", "NAME", "Selects the " + kind.label() + " by its name");
   }
 
   boolean isById() {
@@ -36,18 +33,14 @@ final class EntryFlags {
   }
 
   private String id() {
-    String given = id == null ? "" : id.text();
-    if (accessorId == null || !accessorId.isSet()) {
-      return given;
-    }
-    if (!given.isEmpty()) {
+    if (accessorId.isSet() && !id.text().isEmpty()) {
       throw new CommandError("Cannot combine -id with -accessor-id");
     }
-    return accessorId.text();
+    return (accessorId.isSet() ? accessorId : id).text();
   }
 
   String name() {
-    return name == null ? "" : name.text();
+    return name.text();
   }
 
   /// The error about a missing flag; empty if there is none.
@@ -57,7 +50,7 @@ final class EntryFlags {
     }
     return kind.hasName()
         ? "Must specify either the -id or -name parameters"
-        : "Must specify the -" + (id == null ? "name" : "id") + " parameter";
+        : "Must specify the -" + (kind == AclKind.AUTH_METHOD ? "name" : "id") + " parameter";
   }
 
   /// The id of the entry.

@@ -3,13 +3,13 @@ package org.consulkv.cli.acl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.services.HclReader;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /// The flags for the policies, roles and identities of a token or role.
 ///
@@ -42,8 +42,8 @@ public final class GrantFlags {
   private final Flag policyNames;
   private final Flag services;
   private final Flag nodes;
-  private final @Nullable Flag roleIds;
-  private final @Nullable Flag roleNames;
+  private final Flag roleIds;
+  private final Flag roleNames;
 
   /// @param withRoles whether to declare the flags for roles, which only tokens have
   GrantFlags(FlagSet flags, boolean withRoles, HclReader hcl) {
@@ -65,8 +65,8 @@ public final class GrantFlags {
             flags, "templated-policy", "Adds a templated policy, such as builtin/service"));
     variables = flags.list("var", "name:VALUE", "Sets the variable of a single templated policy");
     roleIds =
-        withRoles ? flags.list("role-id", "ID", "Grants a role, by its ID or an ID prefix") : null;
-    roleNames = withRoles ? flags.list("role-name", "NAME", "Grants a role, by its name") : null;
+        flags.when(withRoles).list("role-id", "ID", "Grants a role, by its ID or an ID prefix");
+    roleNames = flags.when(withRoles).list("role-name", "NAME", "Grants a role, by its name");
   }
 
   /// Declares the flags for templated policies that only updates have.
@@ -77,13 +77,9 @@ public final class GrantFlags {
   }
 
   boolean isEmpty() {
-    return !policyIds.isSet()
-        && !policyNames.isSet()
-        && !services.isSet()
-        && !nodes.isSet()
-        && templates.stream().noneMatch(TemplateFlags::isSet)
-        && (roleIds == null || !roleIds.isSet())
-        && (roleNames == null || !roleNames.isSet());
+    return Stream.of(policyIds, policyNames, services, nodes, roleIds, roleNames)
+            .noneMatch(Flag::isSet)
+        && templates.stream().noneMatch(TemplateFlags::isSet);
   }
 
   List<JsonObject> policies(Client client) {
@@ -91,9 +87,7 @@ public final class GrantFlags {
   }
 
   List<JsonObject> roles(Client client) {
-    return roleIds == null || roleNames == null
-        ? List.of()
-        : links(client, AclKind.ROLE, roleIds, roleNames);
+    return links(client, AclKind.ROLE, roleIds, roleNames);
   }
 
   static List<JsonObject> links(Client client, AclKind kind, Flag ids, Flag names) {

@@ -29,42 +29,38 @@ public final class PolicyWrite extends AclWriteCommand {
   private final Flag datacenters =
       flags.list("valid-datacenter", "NAME", "Restricts the policy to this datacenter");
   private final @Nullable UpdateFlags update;
-  private final @Nullable OldTokenFlags oldToken;
+  private final Flag oldToken =
+      flags
+          .when(creates)
+          .string(
+              "from-token",
+              "ID",
+              "Takes the rules from a legacy token: its accessor ID, @FILE or -");
+  private final Flag bySecret =
+      flags
+          .when(creates)
+          .toggle("token-secret", "Treats the value of -from-token as the token's secret");
 
   public PolicyWrite(boolean creates) {
     super(AclKind.POLICY, creates);
     update = creates ? null : new UpdateFlags(flags, kind);
-    oldToken = creates ? OldTokenFlags.declare(flags) : null;
   }
 
   /// The flags that name a legacy token, from before Consul 1.4, whose rules become a policy.
   ///
-  /// @param token its accessor ID, or its secret if `bySecret` is set
-  private record OldTokenFlags(Flag token, Flag bySecret) {
-    static OldTokenFlags declare(org.consulkv.cli.flag.FlagSet flags) {
-      return new OldTokenFlags(
-          flags.string(
-              "from-token",
-              "ID",
-              "Takes the rules from a legacy token: its accessor ID, @FILE or -"),
-          flags.toggle("token-secret", "Treats the value of -from-token as the token's secret"));
-    }
+  private String rulesOfOldToken(Client client, Terminal terminal) {
+    String given = text(oldToken, terminal).strip();
+    String accessor = bySecret.isOn() ? accessorOf(given, client) : given;
+    return client.get("/v1/acl/rules/translate/" + PercentEncoding.key(accessor)).sendOk().text();
+  }
 
-    String rules(Client client, Terminal terminal) {
-      String given = text(token, terminal).strip();
-      String accessor = given;
-      if (bySecret.isOn()) {
-        accessor = "";
-        for (JsonObject candidate : client.get(AclKind.TOKEN.listPath()).sendOk().objects()) {
-          accessor =
-              candidate.text("SecretID").equals(given) ? candidate.text("AccessorID") : accessor;
-        }
-        if (accessor.isEmpty()) {
-          throw new CommandError("No token has the secret ID of -from-token");
-        }
+  private static String accessorOf(String secret, Client client) {
+    for (JsonObject token : client.get(AclKind.TOKEN.listPath()).sendOk().objects()) {
+      if (token.text("SecretID").equals(secret)) {
+        return token.text("AccessorID");
       }
-      return client.get("/v1/acl/rules/translate/" + PercentEncoding.key(accessor)).sendOk().text();
     }
+    throw new CommandError("No token has the secret ID of -from-token");
   }
 
   @Override
@@ -113,11 +109,11 @@ public final class PolicyWrite extends AclWriteCommand {
     if (datacenters.isSet()) {
       policy.put("Datacenters", datacenters.all());
     }
-    if (oldToken != null && oldToken.token().isSet()) {
+    if (oldToken.isSet()) {
       if (rules.isSet()) {
         throw new CommandError("Cannot specify both -rules and -from-token");
       }
-      return policy.put("Rules", oldToken.rules(client, terminal));
+      return policy.put("Rules", rulesOfOldToken(client, terminal));
     }
     return rules.isSet() ? policy.put("Rules", text(rules, terminal)) : policy;
   }

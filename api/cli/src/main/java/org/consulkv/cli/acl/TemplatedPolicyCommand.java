@@ -12,34 +12,33 @@ import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
-import org.jspecify.annotations.Nullable;
 
 /// `consul acl templated-policy list`, `read` and `preview`.
 final class TemplatedPolicyCommand extends AclCommand {
   private final String verb;
-  private final @Nullable Flag name;
-  private final @Nullable Flag variables;
-  private final @Nullable Flag file;
+  private final Flag name;
+  private final Flag variables;
+  private final Flag file;
   private final HclReader hcl;
 
   TemplatedPolicyCommand(String verb, HclReader hcl) {
     super(AclKind.POLICY, RequestScope.NAMESPACE, "Failed to " + verb + " templated policies");
     this.verb = verb;
     name =
-        verb.equals("list")
-            ? null
-            : flags.string("name", "NAME", "Name of the templated policy, such as builtin/service");
+        flags
+            .when(!verb.equals("list"))
+            .string("name", "NAME", "Name of the templated policy, such as builtin/service");
     variables =
-        verb.equals("preview")
-            ? flags.list("var", "name:VALUE", "Sets the variable of the templated policy")
-            : null;
+        flags
+            .when(verb.equals("preview"))
+            .list("var", "name:VALUE", "Sets the variable of the templated policy");
     file =
-        verb.equals("preview")
-            ? flags.string(
+        flags
+            .when(verb.equals("preview"))
+            .string(
                 "file",
                 "FILE",
-                "Takes name and variable from a TemplatedPolicy block in HCL or JSON")
-            : null;
+                "Takes name and variable from a TemplatedPolicy block in HCL or JSON");
     this.hcl = hcl;
   }
 
@@ -72,13 +71,13 @@ final class TemplatedPolicyCommand extends AclCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean json = isJson();
-    if (name == null) {
+    if (verb.equals("list")) {
       JsonObject all = client.get("/v1/acl/templated-policies").sendOk().object();
       terminal.print(json ? JsonWriter.indented(all, JSON_INDENT) : String.join("\n", all.names()));
       return ExitCode.OK;
     }
-    if (file != null && file.isSet()) {
-      if (name.isSet() || (variables != null && variables.isSet())) {
+    if (file.isSet()) {
+      if (name.isSet() || variables.isSet()) {
         return terminal.fail("Cannot combine -file with -name or -var");
       }
       List<JsonObject> links = TemplatedPolicyFile.read(file.text(), hcl);
@@ -91,7 +90,7 @@ final class TemplatedPolicyCommand extends AclCommand {
     if (name.text().isEmpty()) {
       return failForMissingOption("Must specify the -name parameter", arguments, terminal);
     }
-    if (variables != null) {
+    if (verb.equals("preview")) {
       return preview(name.text(), GrantFlags.variables(variables, ':'), client, terminal);
     }
     String encoded = PercentEncoding.key(name.text());

@@ -12,7 +12,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.GoValues;
 import org.consulkv.protocol.http.ClientError;
-import org.jspecify.annotations.Nullable;
 
 /// The flags with the agent's address, token and certificates, which all commands share, and the
 /// corresponding environment variables.
@@ -33,10 +32,10 @@ public final class ClientFlags {
   private final Flag clientCert;
   private final Flag clientKey;
   private final Flag tlsServerName;
-  private final @Nullable Flag datacenter;
-  private final @Nullable Flag namespace;
-  private final @Nullable Flag partition;
-  private final @Nullable Flag stale;
+  private final Flag datacenter;
+  private final Flag namespace;
+  private final Flag partition;
+  private final Flag stale;
   private String tokenSource = "";
 
   /// Declares the flags for a scope.
@@ -81,27 +80,25 @@ public final class ClientFlags {
             .orVariable("CONSUL_TLS_SERVER_NAME");
     boolean servers = scope != RequestScope.AGENT;
     datacenter =
-        servers
-            ? flags.string(
-                "datacenter", "NAME", "Sends the requests to this datacenter, not the agent's own")
-            : null;
+        flags
+            .when(servers)
+            .string(
+                "datacenter", "NAME", "Sends the requests to this datacenter, not the agent's own");
     stale =
-        servers
-            ? flags.toggle("stale", "Allows stale reads from any server; no effect on writes")
-            : null;
+        flags
+            .when(servers)
+            .toggle("stale", "Allows stale reads from any server; no effect on writes");
     boolean multiTenant = scope == RequestScope.NAMESPACE;
     namespace =
-        multiTenant
-            ? flags
-                .string("namespace", "NAME", "Not available: agents refuse any namespace")
-                .orVariable(NAMESPACE)
-            : null;
+        flags
+            .when(multiTenant)
+            .string("namespace", "NAME", "Not available: agents refuse any namespace")
+            .orVariable(NAMESPACE);
     partition =
-        multiTenant
-            ? flags
-                .string("partition", "NAME", "Not available: agents refuse any partition")
-                .orVariable(PARTITION)
-            : null;
+        flags
+            .when(multiTenant)
+            .string("partition", "NAME", "Not available: agents refuse any partition")
+            .orVariable(PARTITION);
     flags.section(FlagSet.OWN);
   }
 
@@ -128,10 +125,10 @@ public final class ClientFlags {
         clientCert.textOrVariable(environment),
         clientKey.textOrVariable(environment),
         tlsServerName.textOrVariable(environment),
-        datacenter == null ? "" : datacenter.text(),
-        namespace == null ? terminal.environment(NAMESPACE) : namespace.textOrVariable(environment),
-        partition == null ? terminal.environment(PARTITION) : partition.textOrVariable(environment),
-        stale != null && stale.isOn(),
+        datacenter.text(),
+        namespace.textOrVariable(environment),
+        partition.textOrVariable(environment),
+        stale.isOn(),
         environment);
   }
 
@@ -144,10 +141,9 @@ public final class ClientFlags {
         flag.setUsed(false);
       }
     }
-    if (datacenter != null && stale != null) {
-      datacenter.setUsed(usage.isApplied("dc"));
-      stale.setUsed(usage.isApplied("stale"));
-    }
+
+    datacenter.setUsed(usage.isApplied("dc"));
+    stale.setUsed(usage.isApplied("stale"));
   }
 
   /// A token file takes precedence over a token, and flags over the environment. Empty values and

@@ -18,10 +18,10 @@ import org.consulkv.process.ExitCode;
 
 /// `consul completion install` and `uninstall`. Files are changed in place and byte for byte, which
 /// keeps their links, owner, mode and encoding.
-final class CompletionInstall extends Command {
+public final class CompletionInstall extends Command {
   private final boolean installs;
 
-  CompletionInstall(boolean installs) {
+  public CompletionInstall(boolean installs) {
     this.installs = installs;
   }
 

@@ -7,10 +7,10 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
 
 /// `consul completion bash` and `zsh`.
-final class CompletionScript extends Command {
+public final class CompletionScript extends Command {
   private final Shell shell;
 
-  CompletionScript(Shell shell) {
+  public CompletionScript(Shell shell) {
     this.shell = shell;
   }
 

@@ -2,7 +2,7 @@ package org.consulkv.cli.completion;
 
 /// A shell with its completion script. The scripts know no commands: they pass the line to the
 /// program that is being completed, so they stay correct after an upgrade.
-enum Shell {
+public enum Shell {
   BASH(
       "bash",
       """

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.base.tar.Tar;
 
 /// Packs a directory into a compressed tar archive.
@@ -31,9 +32,6 @@ final class TarGzArchive {
       }
       Tar.writeEnd(out);
     }
-    for (Path file : files) {
-      Files.delete(file);
-    }
-    Files.delete(folder);
+    FileTrees.delete(folder);
   }
 }

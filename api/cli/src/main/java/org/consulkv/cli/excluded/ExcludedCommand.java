@@ -17,13 +17,6 @@ public final class ExcludedCommand extends Command {
   private final String arguments;
   private final String summary;
   private final String example;
-  private Requirement requirement = ExcludedCommand::nothing;
-
-  /// Checks the required arguments.
-  interface Requirement {
-    /// Returns an error if an argument is missing, and otherwise an empty string.
-    String missing(ExcludedCommand command, List<String> arguments);
-  }
 
   /// @param name the words that select the command
   /// @param arguments the rest of the usage line
@@ -37,10 +30,6 @@ public final class ExcludedCommand extends Command {
     if (scope != null) {
       ClientFlags.declare(flags, scope);
     }
-  }
-
-  private static String nothing(ExcludedCommand command, List<String> arguments) {
-    return "";
   }
 
   /// Declares a flag.
@@ -64,11 +53,6 @@ public final class ExcludedCommand extends Command {
     return this;
   }
 
-  ExcludedCommand requires(Requirement wanted) {
-    requirement = wanted;
-    return this;
-  }
-
   @Override
   protected int ownArguments() {
     return 0;
@@ -88,9 +72,8 @@ public final class ExcludedCommand extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    String missing = requirement.missing(this, arguments);
-    if (!missing.isEmpty()) {
-      return terminal.fail(missing);
+    if (name.equals("exec") && arguments.isEmpty()) {
+      return terminal.fail("Must specify a command to execute\n\n" + shortHelp());
     }
     return terminal.fail(
         "Error: \"consul " + name + "\" is not available: consul-kv excludes this feature");

@@ -56,10 +56,6 @@ public final class ExcludedCommands {
         .flag("tag=REGEXP", "With -service, only if that service has a matching tag")
         .flag("verbose", "Reports each step")
         .flag("wait=DURATION", "Time to wait for further results")
-        .flag("wait-repl=DURATION", "Time for the job to reach all servers")
-        .requires((command, arguments) ->
-            arguments.isEmpty()
-                ? "Must specify a command to execute\n\n" + command.shortHelp()
-                : "");
+        .flag("wait-repl=DURATION", "Time for the job to reach all servers");
   }
 }

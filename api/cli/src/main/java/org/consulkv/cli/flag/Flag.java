@@ -126,7 +126,11 @@ public final class Flag {
   /// Sets a field to the flag's text, if the command line has the flag.
   public void copyTo(JsonObject object, String field) {
     if (isSet()) {
-      object.put(field, text());
+      switch (kind) {
+        case SWITCH, OPTIONAL_SWITCH -> object.put(field, isOn());
+        case INT, UINT -> object.put(field, number());
+        default -> object.put(field, text());
+      }
     }
   }
 

@@ -176,4 +176,11 @@ public final class FlagSet {
     }
     return sections;
   }
+
+  /// Returns this set if the condition holds. Otherwise, the flags that are declared in the result
+  /// are unknown to the command, and so never set.
+  @CheckReturnValue
+  public FlagSet when(boolean isOffered) {
+    return isOffered ? this : new FlagSet();
+  }
 }

@@ -27,7 +27,7 @@ public final class GoValues {
       parseNumber(text, unsigned);
       return "";
     } catch (NumberFormatException e) {
-      return isDigits(text) ? "value out of range" : "parse error";
+      return text.matches("-?[0-9]+") ? "value out of range" : "parse error";
     }
   }
 
@@ -63,15 +63,5 @@ public final class GoValues {
 
   private static boolean isLetter(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  }
-
-  private static boolean isDigits(String text) {
-    int start = text.startsWith("-") ? 1 : 0;
-    for (int i = start; i < text.length(); i++) {
-      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-        return false;
-      }
-    }
-    return text.length() > start;
   }
 }

@@ -3,8 +3,6 @@ package org.consulkv.cli.health;
 import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.cli.client.Client;
-import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Describes the services and key prefixes that are below their health threshold.
@@ -15,19 +13,14 @@ final class BelowThreshold {
   ///
   /// @param service empty for all services and prefixes
   static List<String> read(Client client, String service) {
-    try (Response response = client.get("/v1/health/thresholds").send()) {
-      // 404 is Consul, and 403 a blocked endpoint.
-      if (response.status() == 404 || response.status() == 403) {
-        return List.of();
-      }
-      response.expect(200);
-      return response.objects().stream()
-          .filter(one -> service.isEmpty() || FoldedName.same(one.text("Service"), service))
-          .map(BelowThreshold::describe)
-          .toList();
-    } catch (ClientError e) {
-      return List.of("Failed to read the health thresholds: " + e.text());
-    }
+    return HealthText.notices(
+        client.get("/v1/health/thresholds"),
+        "Failed to read the health thresholds",
+        response ->
+            response.objects().stream()
+                .filter(one -> service.isEmpty() || FoldedName.same(one.text("Service"), service))
+                .map(BelowThreshold::describe)
+                .toList());
   }
 
   private static String describe(JsonObject report) {

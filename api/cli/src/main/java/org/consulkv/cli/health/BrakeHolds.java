@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.cli.client.Client;
-import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Describes the automatic removals that the leader's removal brake holds back.
@@ -16,25 +14,22 @@ final class BrakeHolds {
   ///
   /// @param service empty for all holds
   static List<String> read(Client client, String service) {
-    try (Response response = client.get("/v1/health/removal-brake").send()) {
-      // 404 is Consul, and 403 a blocked endpoint.
-      if (response.status() == 404 || response.status() == 403) {
-        return List.of();
-      }
-      response.expect(200);
-      JsonObject report = response.requiredObject();
+    return HealthText.notices(
+        client.get("/v1/health/removal-brake"),
+        "Failed to read the state of the removal brake",
+        response -> describeAll(response.requiredObject(), service));
+  }
 
-      List<String> lines = new ArrayList<>();
-      report.objects("Holds").stream()
-          .filter(hold -> service.isEmpty() || concerns(hold, service))
-          .forEach(hold -> lines.add(describe(hold)));
-      if (report.isTrue("Truncated")) {
-        lines.add("The removal brake is also engaged for other groups.");
-      }
-      return lines;
-    } catch (ClientError e) {
-      return List.of("Failed to read the state of the removal brake: " + e.text());
+  private static List<String> describeAll(JsonObject report, String service) {
+
+    List<String> lines = new ArrayList<>();
+    report.objects("Holds").stream()
+        .filter(hold -> service.isEmpty() || concerns(hold, service))
+        .forEach(hold -> lines.add(describe(hold)));
+    if (report.isTrue("Truncated")) {
+      lines.add("The removal brake is also engaged for other groups.");
     }
+    return lines;
   }
 
   private static boolean concerns(JsonObject hold, String service) {

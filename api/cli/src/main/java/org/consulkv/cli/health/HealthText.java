@@ -3,8 +3,12 @@ package org.consulkv.cli.health;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 
 /// Formats times and outputs of checks for tables.
 public final class HealthText {
@@ -44,5 +48,16 @@ public final class HealthText {
     return line.codePointCount(0, line.length()) <= MAX_CHARS
         ? line
         : line.substring(0, line.offsetByCodePoints(0, MAX_CHARS)) + "...";
+  }
+
+  /// Reads a report that only adds notices. It has none if the agent lacks or denies it.
+  static List<String> notices(
+      Request request, String failure, Function<Response, List<String>> describe) {
+    try (Response response = request.send()) {
+      response.expect(200, 403, 404);
+      return response.status() == 200 ? describe.apply(response) : List.of();
+    } catch (ClientError e) {
+      return List.of(failure + ": " + e.text());
+    }
   }
 }

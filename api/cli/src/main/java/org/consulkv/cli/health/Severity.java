@@ -1,18 +1,18 @@
 package org.consulkv.cli.health;
 
+import java.util.Locale;
 import org.consulkv.process.ExitCode;
 
 /// The statuses of checks, the worst first.
 public enum Severity {
-  CRITICAL("critical", ExitCode.CRITICAL),
-  WARNING("warning", ExitCode.NO_MATCH),
-  PASSING("passing", ExitCode.OK);
+  CRITICAL(ExitCode.CRITICAL),
+  WARNING(ExitCode.NO_MATCH),
+  PASSING(ExitCode.OK);
 
-  private final String text;
   private final int exitCode;
 
-  Severity(String text, int exitCode) {
-    this.text = text;
+  Severity(int exitCode) {
+
     this.exitCode = exitCode;
   }
 
@@ -26,7 +26,7 @@ public enum Severity {
   }
 
   public String text() {
-    return text;
+    return name().toLowerCase(Locale.ROOT);
   }
 
   /// The exit status of a command for which this is the worst status.

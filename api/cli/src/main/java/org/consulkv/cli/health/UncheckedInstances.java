@@ -3,8 +3,6 @@ package org.consulkv.cli.health;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.process.NodeNames;
-import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.Publication;
@@ -19,18 +17,13 @@ final class UncheckedInstances {
   /// Returns the warning for all services, if any. A failure is a line too, because the checks are
   /// still valid.
   static List<String> read(Client client) {
-    try (Response response =
-        client.get("/v1/internal/ui/agentless").param("unchecked", "").send()) {
-      // 404 is Consul, and 403 a blocked endpoint.
-      if (response.status() == 404 || response.status() == 403) {
-        return List.of();
-      }
-      response.expect(200);
-      JsonObject page = response.requiredObject();
-      return warning(idsAmong(page.objects("Rows")), page.number("Total"));
-    } catch (ClientError e) {
-      return List.of("Failed to look for instances without a health check: " + e.text());
-    }
+    return HealthText.notices(
+        client.get("/v1/internal/ui/agentless").param("unchecked", ""),
+        "Failed to look for instances without a health check",
+        response -> {
+          JsonObject page = response.requiredObject();
+          return warning(idsAmong(page.objects("Rows")), page.number("Total"));
+        });
   }
 
   /// Returns the warning for the instances of one service, if any.

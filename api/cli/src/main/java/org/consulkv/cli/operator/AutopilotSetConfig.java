@@ -80,14 +80,10 @@ public final class AutopilotSetConfig extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     JsonObject config = client.get("/v1/operator/autopilot/configuration").sendOk().object();
-    if (cleanupDeadServers.isSet()) {
-      config.put("CleanupDeadServers", cleanupDeadServers.isOn());
-    }
-    if (disableUpgradeMigration.isSet()) {
-      config.put("DisableUpgradeMigration", disableUpgradeMigration.isOn());
-    }
-    number(config, "MaxTrailingLogs", maxTrailingLogs);
-    number(config, "MinQuorum", minQuorum);
+    cleanupDeadServers.copyTo(config, "CleanupDeadServers");
+    disableUpgradeMigration.copyTo(config, "DisableUpgradeMigration");
+    maxTrailingLogs.copyTo(config, "MaxTrailingLogs");
+    minQuorum.copyTo(config, "MinQuorum");
     lastContactThreshold.copyTo(config, "LastContactThreshold");
     serverStabilizationTime.copyTo(config, "ServerStabilizationTime");
     redundancyZoneTag.copyTo(config, "RedundancyZoneTag");
@@ -104,11 +100,5 @@ public final class AutopilotSetConfig extends ClientCommand {
     }
     terminal.print("Configuration updated!");
     return ExitCode.OK;
-  }
-
-  private static void number(JsonObject config, String name, Flag flag) {
-    if (flag.isSet()) {
-      config.put(name, flag.number());
-    }
   }
 }

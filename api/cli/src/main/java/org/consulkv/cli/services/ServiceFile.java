@@ -137,11 +137,7 @@ final class ServiceFile {
 
   private static @Nullable Object checks(@Nullable Object value) {
     if (value instanceof List<?> list) {
-      List<@Nullable Object> all = new ArrayList<>();
-      for (Object check : list) {
-        all.add(checks(check));
-      }
-      return all;
+      return list.stream().<@Nullable Object>map(ServiceFile::checks).toList();
     }
     if (!(value instanceof JsonObject check)) {
       return value;
@@ -186,17 +182,11 @@ final class ServiceFile {
   }
 
   private static @Nullable Object convert(@Nullable Object value) {
-    if (value instanceof JsonObject object) {
-      return camelCase(object);
-    }
-    if (value instanceof List<?> list) {
-      List<@Nullable Object> all = new ArrayList<>();
-      for (Object element : list) {
-        all.add(convert(element));
-      }
-      return all;
-    }
-    return value;
+    return switch (value) {
+      case JsonObject object -> camelCase(object);
+      case List<?> list -> list.stream().<@Nullable Object>map(ServiceFile::convert).toList();
+      case null, default -> value;
+    };
   }
 
   private static @Nullable Object convertValues(@Nullable Object value) {

@@ -13,7 +13,6 @@ import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
-import org.jspecify.annotations.Nullable;
 
 /// `consul acl auth-method create` and `update`.
 final class AuthMethodWrite extends AclWriteCommand {
@@ -42,15 +41,13 @@ final class AuthMethodWrite extends AclWriteCommand {
   private final Flag account =
       flags.string(
           "kubernetes-service-account-jwt", "JWT", "Credential for requests to that API server");
-  private final @Nullable Flag noMerge;
+  private final Flag noMerge =
+      flags
+          .when(!creates)
+          .toggle("no-merge", "Clears the fields that you do not specify, except the type");
 
   AuthMethodWrite(boolean creates) {
     super(AclKind.AUTH_METHOD, creates);
-    noMerge =
-        creates
-            ? null
-            : flags.toggle(
-                "no-merge", "Clears the fields that you do not specify, except the type");
   }
 
   @Override
@@ -92,7 +89,7 @@ final class AuthMethodWrite extends AclWriteCommand {
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject method = creates ? new JsonObject() : kind.read(client, name.text());
-    if (noMerge != null && noMerge.isOn()) {
+    if (noMerge.isOn()) {
       method = new JsonObject().put("Type", method.text("Type"));
     }
     method.put("Name", name.text());

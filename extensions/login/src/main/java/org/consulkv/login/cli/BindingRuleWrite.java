@@ -24,16 +24,14 @@ final class BindingRuleWrite extends AclWriteCommand {
       flags.list("bind-vars", "name=VALUE", "Variable of a templated policy; may contain ${...}");
   private final Flag selector =
       flags.string("selector", "EXPRESSION", "Applies the rule only to identities that match");
-  private final @Nullable Flag method;
+  private final Flag method =
+      flags
+          .when(creates)
+          .string("method", "NAME", "Auth method whose logins the rule applies to; required");
   private final @Nullable UpdateFlags update;
 
   BindingRuleWrite(boolean creates) {
     super(AclKind.BINDING_RULE, creates);
-    method =
-        creates
-            ? flags.string(
-                "method", "NAME", "Auth method whose logins the rule applies to; required")
-            : null;
     update = creates ? null : new UpdateFlags(flags, kind);
   }
 
@@ -66,7 +64,7 @@ final class BindingRuleWrite extends AclWriteCommand {
           ? ""
           : "Cannot update a binding rule without specifying the -id parameter";
     }
-    if (method == null || method.text().isEmpty()) {
+    if (method.text().isEmpty()) {
       return "Missing required '-method' flag";
     }
     if (bindType.text().isEmpty()) {
@@ -83,9 +81,7 @@ final class BindingRuleWrite extends AclWriteCommand {
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject rule = new JsonObject();
-    if (method != null) {
-      rule.put("AuthMethod", method.text());
-    }
+    method.copyTo(rule, "AuthMethod");
     if (update != null) {
       JsonObject stored = update.stored(client);
       rule =
