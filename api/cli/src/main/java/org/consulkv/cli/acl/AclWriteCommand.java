@@ -30,8 +30,9 @@ public abstract class AclWriteCommand extends AclCommand {
   protected abstract String missingFlag();
 
   /// Whether the error about a missing flag is followed by the help.
-  protected boolean showsHelpOnError() {
-    return false;
+  private boolean showsHelpOnError() {
+    return kind == AclKind.AUTH_METHOD
+        || (creates && (kind == AclKind.POLICY || kind == AclKind.BINDING_RULE));
   }
 
   /// Returns the entry to write. When updating, its id (or the name of an auth method) selects the

@@ -46,8 +46,7 @@ public final class PolicyWrite extends AclWriteCommand {
     update = creates ? null : new UpdateFlags(flags, kind);
   }
 
-  /// The flags that name a legacy token, from before Consul 1.4, whose rules become a policy.
-  ///
+  /// Reads the rules of a legacy token, from before Consul 1.4.
   private String rulesOfOldToken(Client client, Terminal terminal) {
     String given = text(oldToken, terminal).strip();
     String accessor = bySecret.isOn() ? accessorOf(given, client) : given;
@@ -94,11 +93,6 @@ public final class PolicyWrite extends AclWriteCommand {
     return update.hasId() || !name.text().isEmpty()
         ? ""
         : "Must specify either the -id or -name parameters";
-  }
-
-  @Override
-  protected boolean showsHelpOnError() {
-    return creates;
   }
 
   @Override

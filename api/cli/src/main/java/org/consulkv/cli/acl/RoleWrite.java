@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
@@ -64,9 +65,9 @@ public final class RoleWrite extends AclWriteCommand {
     JsonObject role = update == null ? new JsonObject() : update.base(client, name.text());
     name.copyTo(role, "Name");
     description.copyTo(role, "Description");
-    GrantFlags.set(role, "Policies", grants.policies(client), true);
-    GrantFlags.set(role, "ServiceIdentities", grants.services(), true);
-    GrantFlags.set(role, "NodeIdentities", grants.nodes(), true);
+    for (String field : List.of("Policies", "ServiceIdentities", "NodeIdentities")) {
+      GrantFlags.set(role, field, grants.links.of(field, client), true);
+    }
     grants.addTemplates(role);
     return role;
   }

@@ -70,10 +70,10 @@ public final class TokenCreate extends AclWriteCommand {
             .put("AccessorID", accessor.text())
             .put("SecretID", secret.text())
             .put("Description", description.text())
-            .put("Policies", grants.policies(client))
-            .put("Roles", grants.roles(client))
-            .put("ServiceIdentities", grants.services())
-            .put("NodeIdentities", grants.nodes())
+            .put("Policies", grants.links.of("Policies", client))
+            .put("Roles", grants.links.of("Roles", client))
+            .put("ServiceIdentities", grants.links.of("ServiceIdentities", client))
+            .put("NodeIdentities", grants.links.of("NodeIdentities", client))
             .put("Local", local.isOn());
     grants.addTemplates(token);
     return expires.isSet() ? token.put("ExpirationTTL", expires.text()) : token;

@@ -28,21 +28,19 @@ public final class TokenUpdate extends AclWriteCommand {
           "merge-node-identities", "Adds to its node identities instead of replacing them");
   private final Flag upgrade =
       flags.toggle("upgrade-legacy", "Clears the embedded rules of a legacy token");
-  private final Flag appendPolicyIds =
-      flags.list("append-policy-id", "ID", "Like -policy-id, but keeps the other policies");
-  private final Flag appendPolicyNames =
-      flags.list("append-policy-name", "NAME", "Like -policy-name, but keeps the other policies");
-  private final Flag appendRoleIds =
-      flags.list("append-role-id", "ID", "Like -role-id, but keeps the other roles");
-  private final Flag appendRoleNames =
-      flags.list("append-role-name", "NAME", "Like -role-name, but keeps the other roles");
-  private final Flag appendServices =
-      flags.list(
-          "append-service-identity",
-          "NAME[:DC,...]",
-          "Like -service-identity, but keeps the others");
-  private final Flag appendNodes =
-      flags.list("append-node-identity", "NAME:DC", "Like -node-identity, but keeps the others");
+  private final LinkFlags appendFlags =
+      new LinkFlags(
+          flags.list("append-policy-id", "ID", "Like -policy-id, but keeps the other policies"),
+          flags.list(
+              "append-policy-name", "NAME", "Like -policy-name, but keeps the other policies"),
+          flags.list("append-role-id", "ID", "Like -role-id, but keeps the other roles"),
+          flags.list("append-role-name", "NAME", "Like -role-name, but keeps the other roles"),
+          flags.list(
+              "append-service-identity",
+              "NAME[:DC,...]",
+              "Like -service-identity, but keeps the others"),
+          flags.list(
+              "append-node-identity", "NAME:DC", "Like -node-identity, but keeps the others"));
 
   public TokenUpdate(HclReader hcl) {
     super(AclKind.TOKEN, false);
@@ -79,45 +77,18 @@ public final class TokenUpdate extends AclWriteCommand {
     if (upgrade.isOn()) {
       token.put("Rules", "");
     }
-    update(
-        terminal,
-        token,
-        "Policies",
-        grants.policies(client),
-        mergePolicies,
-        GrantFlags.links(client, AclKind.POLICY, appendPolicyIds, appendPolicyNames));
-    update(
-        terminal,
-        token,
-        "Roles",
-        grants.roles(client),
-        mergeRoles,
-        GrantFlags.links(client, AclKind.ROLE, appendRoleIds, appendRoleNames));
-    update(
-        terminal,
-        token,
-        "ServiceIdentities",
-        grants.services(),
-        mergeServices,
-        GrantFlags.services(appendServices));
-    update(
-        terminal,
-        token,
-        "NodeIdentities",
-        grants.nodes(),
-        mergeNodes,
-        GrantFlags.nodes(appendNodes));
+    update(token, "Policies", mergePolicies, client, terminal);
+    update(token, "Roles", mergeRoles, client, terminal);
+    update(token, "ServiceIdentities", mergeServices, client, terminal);
+    update(token, "NodeIdentities", mergeNodes, client, terminal);
     grants.addTemplates(token);
     return token;
   }
 
   private void update(
-      Terminal terminal,
-      JsonObject token,
-      String field,
-      List<JsonObject> given,
-      Flag merge,
-      List<JsonObject> appended) {
+      JsonObject token, String field, Flag merge, Client client, Terminal terminal) {
+    List<JsonObject> given = grants.links.of(field, client);
+    List<JsonObject> appended = appendFlags.of(field, client);
     if (!given.isEmpty() && !appended.isEmpty()) {
       throw new CommandError("Cannot both set and append to the token's " + field);
     }

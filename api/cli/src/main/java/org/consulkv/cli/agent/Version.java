@@ -15,7 +15,7 @@ import org.consulkv.protocol.json.JsonWriter;
 /// `consul version`, also `consul -v` and `consul --version`.
 public final class Version extends Command {
   private final ProgramVersion version;
-  private final OutputFormat format = outputFormat();
+  private final OutputFormat format = outputFormatOfConsul();
   private final Flag brief =
       flags.toggle("short", "Omits the product's name, release and commit from the text");
 
@@ -32,11 +32,6 @@ public final class Version extends Command {
         The command does not contact an agent. "consul -v" is "consul version -short".
         """,
         "consul version -format=json");
-  }
-
-  @Override
-  protected boolean hasRecordedFormatError() {
-    return true;
   }
 
   @Override

@@ -37,10 +37,17 @@ public abstract class Command {
   private List<String> correctedOrder = List.of();
 
   private @Nullable OutputFormat declaredFormat;
+  private boolean listsFormats = true;
 
   /// Declares `-format`, whose value is checked before the command runs.
   protected final OutputFormat outputFormat() {
     return declareFormat("pretty", "Prints text (pretty) or JSON (json)");
+  }
+
+  /// Like [#outputFormat], but the error for an unknown one is exactly Consul's, without choices.
+  protected final OutputFormat outputFormatOfConsul() {
+    listsFormats = false;
+    return outputFormat();
   }
 
   /// Declares `-format` for a command that always prints JSON.
@@ -52,11 +59,6 @@ public abstract class Command {
     declaredFormat =
         new OutputFormat(flags.string("format", "FORMAT", description).byDefault(byDefault));
     return declaredFormat;
-  }
-
-  /// Whether the error for an unknown `-format` is exactly Consul's, without the valid formats.
-  protected boolean hasRecordedFormatError() {
-    return false;
   }
 
   /// The part of the help that is not derived from the flags.
@@ -248,8 +250,7 @@ public abstract class Command {
   }
 
   private int runAndReport(List<String> rest, Terminal terminal) {
-    String formatError =
-        declaredFormat == null ? "" : declaredFormat.error(!hasRecordedFormatError());
+    String formatError = declaredFormat == null ? "" : declaredFormat.error(listsFormats);
     if (!formatError.isEmpty()) {
       return terminal.fail(formatError);
     }

@@ -15,7 +15,7 @@ import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul operator autopilot state`.
 public final class AutopilotState extends ClientCommand {
-  private final OutputFormat format = outputFormat();
+  private final OutputFormat format = outputFormatOfConsul();
 
   public AutopilotState() {
     super(RequestScope.DATACENTER, "Error querying Autopilot state");
@@ -31,11 +31,6 @@ public final class AutopilotState extends ClientCommand {
         each server. The exit status is 0 even if the cluster is unhealthy.
         """,
         "consul operator autopilot state -format=json");
-  }
-
-  @Override
-  protected boolean hasRecordedFormatError() {
-    return true;
   }
 
   @Override

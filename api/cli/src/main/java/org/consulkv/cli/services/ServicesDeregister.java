@@ -10,7 +10,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.RegistrationMode;
@@ -67,12 +66,9 @@ public final class ServicesDeregister extends OneAgentCommand {
       }
     }
     for (String service : ids) {
-      try {
-        ServiceFlags.placement(agentless).change(RegistrationMode.deregistration(client, service));
-      } catch (ClientError e) {
-        return terminal.fail(
-            "Error deregistering service " + Quoting.go(service) + ": " + e.text());
-      }
+      failAs("Error deregistering service " + Quoting.go(service));
+      ServiceFlags.placement(agentless).change(RegistrationMode.deregistration(client, service));
+
       terminal.print("Deregistered service: " + service);
     }
     return ExitCode.OK;

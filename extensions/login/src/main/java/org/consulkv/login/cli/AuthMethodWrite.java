@@ -82,11 +82,6 @@ final class AuthMethodWrite extends AclWriteCommand {
   }
 
   @Override
-  protected boolean showsHelpOnError() {
-    return true;
-  }
-
-  @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject method = creates ? new JsonObject() : kind.read(client, name.text());
     if (noMerge.isOn()) {

@@ -74,11 +74,6 @@ final class BindingRuleWrite extends AclWriteCommand {
   }
 
   @Override
-  protected boolean showsHelpOnError() {
-    return creates;
-  }
-
-  @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject rule = new JsonObject();
     method.copyTo(rule, "AuthMethod");

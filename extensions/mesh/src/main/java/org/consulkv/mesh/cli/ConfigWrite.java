@@ -93,7 +93,7 @@ public final class ConfigWrite extends ClientCommand {
   }
 
   static JsonObject parse(String text, HclReader hcl) {
-    String problem;
+
     try {
       Object entry =
           text.stripLeading().startsWith("{")
@@ -102,12 +102,11 @@ public final class ConfigWrite extends ClientCommand {
       if (entry instanceof JsonObject object && object.find("Kind") != null) {
         return object;
       }
-      problem = "expected an entry with Kind and Name";
+      throw new CommandError(UNDECODABLE + "expected an entry with Kind and Name");
     } catch (IOException e) {
       throw new CommandError(UNDECODABLE + e.getMessage(), HclReader.hints(e));
     } catch (JsonError e) {
-      problem = e.text();
+      throw new CommandError(UNDECODABLE + e.text());
     }
-    throw new CommandError(UNDECODABLE + problem);
   }
 }
