@@ -98,9 +98,15 @@ public final class Maint extends ClientCommand {
         ofNode || node.isSet() ? RegistrationMode.DEFAULT : ServiceFlags.placement(agentless);
     String what = ofNode ? "node" : "service";
     Request request = request(client).param("enable", enable.isOn() ? "true" : "false");
-    request.paramIf(enable.isOn(), "reason", reason.text());
-    failAs("Error " + (enable.isOn() ? "enabling " : "disabling ") + what + " maintenance");
-    placement.change(request);
+    if (enable.isOn()) {
+      request.param("reason", reason.text());
+    }
+    try {
+      placement.change(request);
+    } catch (ClientError e) {
+      String verb = enable.isOn() ? "enabling " : "disabling ";
+      return terminal.fail("Error " + verb + what + " maintenance: " + e.text());
+    }
     String now = " maintenance is now " + (enable.isOn() ? "enabled" : "disabled");
     terminal.print(ofNode ? "Node" + now : "Service" + now + " for " + Quoting.go(service.text()));
     return ExitCode.OK;
@@ -184,16 +190,17 @@ public final class Maint extends ClientCommand {
                 check.text("CheckID").equals(NODE_CHECK)
                     || check.text("CheckID").startsWith(SERVICE_CHECK))
             .toList();
-    format.print(shown, shown.stream().map(Maint::text), terminal);
+    if (format.printed(shown, terminal)) {
+      return ExitCode.OK;
+    }
+    for (JsonObject check : shown) {
+      String subject =
+          check.text("CheckID").equals(NODE_CHECK)
+              ? "Node:\n  Name:   " + check.text("Node")
+              : "Service:\n  ID:     " + check.text("ServiceID");
+      terminal.print(subject + "\n  Reason: " + check.text("Notes") + "\n");
+    }
     return ExitCode.OK;
-  }
-
-  private static String text(JsonObject check) {
-    String subject =
-        check.text("CheckID").equals(NODE_CHECK)
-            ? "Node:\n  Name:   " + check.text("Node")
-            : "Service:\n  ID:     " + check.text("ServiceID");
-    return subject + "\n  Reason: " + check.text("Notes") + "\n";
   }
 
   @Override

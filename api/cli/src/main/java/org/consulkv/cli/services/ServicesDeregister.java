@@ -10,6 +10,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.RegistrationMode;
@@ -66,9 +67,12 @@ public final class ServicesDeregister extends OneAgentCommand {
       }
     }
     for (String service : ids) {
-      failAs("Error deregistering service " + Quoting.go(service));
-      ServiceFlags.placement(agentless).change(RegistrationMode.deregistration(client, service));
-
+      try {
+        ServiceFlags.placement(agentless).change(RegistrationMode.deregistration(client, service));
+      } catch (ClientError e) {
+        return terminal.fail(
+            "Error deregistering service " + Quoting.go(service) + ": " + e.text());
+      }
       terminal.print("Deregistered service: " + service);
     }
     return ExitCode.OK;

@@ -7,6 +7,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonWriter;
 
@@ -33,9 +34,13 @@ public final class ConfigRead extends ClientCommand {
     if (!entry.missingFlag().isEmpty()) {
       return terminal.fail(entry.missingFlag());
     }
-    failAs("Error reading config entry " + entry.label());
-    terminal.print(JsonWriter.indented(client.get(entry.path()).sendOk().json(), "    "));
-    return ExitCode.OK;
+    try {
+      Object found = client.get(entry.path()).sendOk().json();
+      terminal.print(JsonWriter.indented(found, "    "));
+      return ExitCode.OK;
+    } catch (ClientError e) {
+      return terminal.fail("Error reading config entry " + entry.label() + ": " + e.text());
+    }
   }
 
   @Override
