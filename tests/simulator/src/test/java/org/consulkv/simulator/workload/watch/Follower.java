@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.watch.WatchLoop;
+import org.consulkv.simulator.client.SimulatedClock;
 import org.consulkv.simulator.client.SimulatedTransport;
 import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.cluster.Node;
@@ -23,8 +25,8 @@ import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.Callers;
 import org.jspecify.annotations.Nullable;
 
-/// A client that repeats one request: a read, a blocking query or a stream. After a failure, it may
-/// move to another agent. Its subclass interprets and judges the responses.
+/// A client that repeats one request in a [WatchLoop]: a read, a blocking query or a stream. After a
+/// failure, it may move to another agent. Its subclass interprets and judges the responses.
 ///
 /// No waiter may sleep through a change. So while a request is open, the client must not stay
 /// [behind][#isBehind] a state that [LeaderContact] says its agent knows. At the end of the
@@ -84,15 +86,30 @@ abstract class Follower {
     lastBusyNanos = now();
     long endNanos = now() + time.toNanos();
     inspect(endNanos);
-    while (!hasEnded) {
-      boolean hasSucceeded = exchange();
-      if (random().chance(hasSucceeded ? 0.02 : 0.4)) {
-        agent = random().pick(caller.cluster().nodes());
-      }
-      if (!hasSucceeded || random().chance(0.1)) {
-        caller.sleep(random().between(Duration.ofMillis(50), Duration.ofSeconds(2)));
-      }
+    try {
+      new WatchLoop(new SimulatedClock(caller.process()), (_, _, _) -> anyPause())
+          .run(() -> !hasEnded && attempt());
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("nothing interrupts a follower", e);
     }
+  }
+
+  private boolean attempt() {
+    boolean hasSucceeded = exchange();
+    if (random().chance(hasSucceeded ? 0.02 : 0.4)) {
+      agent = random().pick(caller.cluster().nodes());
+    }
+    if (!hasSucceeded) {
+      throw new ClientError("the exchange has failed");
+    }
+    if (random().chance(0.1)) {
+      caller.sleep(anyPause());
+    }
+    return true;
+  }
+
+  private Duration anyPause() {
+    return random().between(Duration.ofMillis(50), Duration.ofSeconds(2));
   }
 
   /// Whether the open request must have brought this state.
