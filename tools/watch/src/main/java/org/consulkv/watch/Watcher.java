@@ -16,7 +16,6 @@ import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.protocol.watch.WatchLoop;
-import org.jspecify.annotations.Nullable;
 
 /// Repeats a blocking query, and calls a handler whenever the response has changed.
 ///
@@ -96,12 +95,28 @@ public final class Watcher {
     if (position.equals(previous) && !previous.isEmpty()) {
       return false;
     }
-    List<?> unseen = UnseenEvents.after(previous, JsonReader.read(result.open().readAllBytes()));
+    List<JsonObject> unseen = new ArrayList<>();
+    for (JsonObject event : JsonObject.objectsOf(JsonReader.read(result.open().readAllBytes()))) {
+      unseen.add(event);
+      if (indexOf(event.text("ID")).equals(previous)) {
+        unseen.clear();
+      }
+    }
     result.clear();
     result.write(JsonWriter.compact(unseen) + "\n");
     boolean first = !started;
     started = true;
     return first || !unseen.isEmpty();
+  }
+
+  /// Returns the index of a response whose last event has this id.
+  private static String indexOf(String id) {
+    try {
+      UUID uuid = UUID.fromString(id);
+      return Long.toUnsignedString(uuid.getMostSignificantBits() ^ uuid.getLeastSignificantBits());
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
   }
 
   /// Called for each change, one at a time.
@@ -114,37 +129,6 @@ public final class Watcher {
     /// Whether the last call failed to pass its value on.
     default boolean hasFailed() {
       return false;
-    }
-  }
-
-  /// Selects the new events of a list that also contains earlier ones.
-  static final class UnseenEvents {
-    private UnseenEvents() {}
-
-    /// Returns the events after the one with the given index, or all of them if it is not in the
-    /// list.
-    ///
-    /// @param cursor the index of the last response, which is the index of its last event
-    static List<JsonObject> after(String cursor, @Nullable Object answer) {
-      List<JsonObject> unseen = new ArrayList<>();
-      for (JsonObject event : JsonObject.objectsOf(answer)) {
-        unseen.add(event);
-        if (index(event.text("ID")).equals(cursor)) {
-          unseen.clear();
-        }
-      }
-      return unseen;
-    }
-
-    /// Returns the index of a response whose last event has this id.
-    private static String index(String id) {
-      try {
-        UUID uuid = UUID.fromString(id);
-        return Long.toUnsignedString(
-            uuid.getMostSignificantBits() ^ uuid.getLeastSignificantBits());
-      } catch (IllegalArgumentException e) {
-        return "";
-      }
     }
   }
 }

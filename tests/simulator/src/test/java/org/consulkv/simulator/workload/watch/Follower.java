@@ -25,8 +25,8 @@ import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.Callers;
 import org.jspecify.annotations.Nullable;
 
-/// A client that repeats one request in a [WatchLoop]: a read, a blocking query or a stream. After a
-/// failure, it may move to another agent. Its subclass interprets and judges the responses.
+/// A client that repeats one request in a [WatchLoop]: a read, a blocking query or a stream. After
+/// a failure, it may move to another agent. Its subclass interprets and judges the responses.
 ///
 /// No waiter may sleep through a change. So while a request is open, the client must not stay
 /// [behind][#isBehind] a state that [LeaderContact] says its agent knows. At the end of the
