@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.alert.AlertWatch;
 import org.consulkv.alert.RunningAlert;
 import org.consulkv.base.file.FileErrors;
@@ -30,6 +29,7 @@ import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.AlertDelivery;
@@ -83,8 +83,8 @@ final class AgentWatches implements AutoCloseable {
 
   private List<WatchProbe.Watch> describe() {
     List<WatchProbe.Watch> all = new ArrayList<>();
-    for (ConfiguredAlert watch : sharedWatches) {
-      AlertWatch.Status status = watch.alert.status();
+    for (ConfiguredAlert alert : sharedWatches) {
+      AlertWatch.Status status = alert.status();
       var delivery =
           new AlertDelivery(
               status.sender(),
@@ -92,17 +92,16 @@ final class AgentWatches implements AutoCloseable {
               status.lastError(),
               status.errorTime(),
               status.isFailing());
-      all.add(
-          new WatchProbe.Watch(watch.config.sharing().name(), watch.config, watch.token, delivery));
+      all.add(new WatchProbe.Watch(alert.name, alert.watch.config, alert.watch.token, delivery));
     }
     all.addAll(otherWatches);
     return all;
   }
 
   private void measure(Metrics.GaugeValues gauges) {
-    for (ConfiguredAlert watch : sharedWatches) {
-      AlertWatch.Status status = watch.alert.status();
-      String name = watch.config.sharing().name();
+    for (ConfiguredAlert alert : sharedWatches) {
+      AlertWatch.Status status = alert.status();
+      String name = alert.name;
       gauges.add(GaugeMetric.WATCH_SENDER, status.isSender() ? 1 : 0, name);
       gauges.add(GaugeMetric.WATCH_LAG, (double) status.lag(agent.clock().now()).toSeconds(), name);
       gauges.add(
@@ -118,9 +117,9 @@ final class AgentWatches implements AutoCloseable {
   /// @return replaces the running watches with those of the configuration
   /// @throws AgentException if a file cannot be read
   Runnable prepare(AgentConfig config) {
-    Map<WatchConfig, String> tokens = new HashMap<>();
-    config.watches().forEach(watch -> tokens.put(watch, token(watch)));
-    return () -> replace(config, tokens);
+    List<Prepared> watches =
+        config.watches().stream().map(it -> new Prepared(it, token(it), config)).toList();
+    return () -> replace(config, watches);
   }
 
   private static String token(WatchConfig watch) {
@@ -137,125 +136,149 @@ final class AgentWatches implements AutoCloseable {
     }
   }
 
-  private synchronized void replace(AgentConfig config, Map<WatchConfig, String> tokens) {
-    Optional<String> address = address(config);
-    if (address.isEmpty()) {
+  /// A watch with the content of its token file.
+  private record Prepared(WatchConfig config, String token, AgentConfig agentConfig) {
+    /// Does not verify the certificate of the HTTPS listener: this process owns that socket, and
+    /// the certificate need not name its address.
+    Client client() {
+      TlsConfig https = agentConfig.https();
+      return new Client(
+          new ClientConfig(
+              address(agentConfig).orElseThrow(),
+              Token.of(token),
+              "",
+              false,
+              false,
+              "",
+              "",
+              https.certFile(),
+              https.keyFile(),
+              "",
+              config.datacenter(),
+              "",
+              "",
+              config.stale(),
+              Map.of())); // no proxy between an agent and itself
+    }
+  }
+
+  private synchronized void replace(AgentConfig config, List<Prepared> watches) {
+    if (address(config).isEmpty()) {
       close();
-      if (!config.watches().isEmpty()) {
+      if (!watches.isEmpty()) {
         LOG.error("watches need an HTTP or HTTPS address, and this agent has none");
       }
       return;
     }
     stopRestartable();
-    List<WatchConfig> ofActivity = new ArrayList<>();
-    List<WatchConfig> shared = new ArrayList<>();
+    List<Prepared> ofActivity = new ArrayList<>();
+    List<Prepared> shared = new ArrayList<>();
     List<WatchProbe.Watch> described = new ArrayList<>();
-    Function<WatchConfig, Client> clients =
-        watch -> client(watch, Objects.requireNonNull(tokens.get(watch)), address.get(), config);
-    for (WatchConfig watch : config.watches()) {
-      String token = Objects.requireNonNull(tokens.get(watch));
-      if (watch.isShared()) {
+    for (Prepared watch : watches) {
+      if (watch.config.isShared()) {
         shared.add(watch);
-      } else if (watch.type().equals(ActivityWatcher.TYPE)) {
+      } else if (watch.config.type().equals(ActivityWatcher.TYPE)) {
         ofActivity.add(watch);
-        described.add(
-            new WatchProbe.Watch(
-                "watches[" + config.watches().indexOf(watch) + "]", watch, token, null));
+        String name = "watches[" + config.watches().indexOf(watch.config) + "]";
+        described.add(new WatchProbe.Watch(name, watch.config, watch.token, null));
       } else {
-        running.add(start(watch, () -> run(watch, clients.apply(watch), config)));
+        running.add(start(watch.config, () -> run(watch.config, watch.client(), config)));
       }
     }
-    replaceActivityWatches(ofActivity, clients);
-    replaceSharedWatches(shared, tokens, clients);
-    for (WatchConfig watch : shared) {
-      if (sharedWatches.stream().noneMatch(it -> it.config.equals(watch))) {
-        described.add(new WatchProbe.Watch(watch.sharing().name(), watch, "", null));
-      }
-    }
+    replaceActivityWatches(ofActivity);
+    described.addAll(replaceSharedWatches(shared));
     otherWatches = List.copyOf(described);
   }
 
   /// An unchanged watch keeps running. A changed one starts again from the position in the store.
-  private void replaceSharedWatches(
-      List<WatchConfig> watches,
-      Map<WatchConfig, String> tokens,
-      Function<WatchConfig, Client> clients) {
+  ///
+  /// @return the watches that could not be started
+  private List<WatchProbe.Watch> replaceSharedWatches(List<Prepared> watches) {
     List<ConfiguredAlert> next = new ArrayList<>();
+    List<WatchProbe.Watch> failed = new ArrayList<>();
     for (ConfiguredAlert former : sharedWatches) {
-      if (former.token.equals(tokens.get(former.config))) {
+      if (watches.stream().anyMatch(former::runs)) {
         next.add(former);
       } else {
-        former.alert.close();
+        former.close();
       }
     }
-    for (WatchConfig watch : watches) {
-      if (next.stream().noneMatch(it -> it.config.equals(watch))) {
-        startShared(watch, Objects.requireNonNull(tokens.get(watch)), clients.apply(watch))
-            .ifPresent(next::add);
+    for (Prepared watch : watches) {
+      try {
+        if (next.stream().noneMatch(it -> it.watch.config.equals(watch.config))) {
+          next.add(startShared(watch));
+        }
+      } catch (ClientError e) {
+        logInvalidHandler(e);
+        failed.add(new WatchProbe.Watch(watch.config.sharing().name(), watch.config, "", null));
       }
     }
     sharedWatches = List.copyOf(next);
+    return failed;
   }
 
-  private Optional<ConfiguredAlert> startShared(WatchConfig watch, String token, Client client) {
-    try {
-      var started = new ConfiguredAlert(watch, token, client);
-      LOG.atInfo().addKeyValue("name", watch.sharing().name()).log("shared watch started");
-      started.alert.start();
-      return Optional.of(started);
-    } catch (ClientError e) {
-      logInvalidHandler(e);
-      return Optional.empty();
+  /// @throws ClientError if a URL is malformed
+  private ConfiguredAlert startShared(Prepared watch) {
+    WatchConfig config = watch.config;
+    String name = config.sharing().name();
+    String url = config.sharing().heartbeatUrl();
+    boolean verifies = !(config.handler() instanceof Handler.Http http && http.tlsSkipVerify());
+    var heartbeats = url.isEmpty() ? null : Client.requestsTo(url, "POST", verifies);
+    var _ = handler(config, LOG::warn);
+    var settings =
+        new AlertWatch.Settings(
+            name,
+            agent.config().node().name(),
+            ActivityWatcher.query(spec(config)),
+            config.sharing().heartbeatInterval());
+    Optional<Path> markers = agent.config().process().dataDir().map(it -> it.resolve("watches"));
+    Optional<Path> marker = markers.map(it -> it.resolve(name + "." + config.datacenter()));
+    var started = new ConfiguredAlert(watch, settings, heartbeats, marker);
+    LOG.atInfo().addKeyValue("name", name).log("shared watch started");
+    started.start();
+    return started;
+  }
+
+  private final class ConfiguredAlert extends RunningAlert {
+    final Prepared watch;
+    final String name;
+
+    ConfiguredAlert(
+        Prepared watch,
+        AlertWatch.Settings settings,
+        @Nullable Supplier<Request> heartbeats,
+        Optional<Path> marker) {
+      super(settings, watch.client(), heartbeats, marker);
+      this.watch = watch;
+      name = settings.name();
     }
-  }
 
-  private final class ConfiguredAlert implements RunningAlert.Agent {
-    final WatchConfig config;
-    final String token;
-    final RunningAlert alert;
+    boolean runs(Prepared other) {
+      return watch.config.equals(other.config) && watch.token.equals(other.token);
+    }
 
-    /// @throws ClientError if a URL is malformed
-    ConfiguredAlert(WatchConfig config, String token, Client client) {
-      this.config = config;
-      this.token = token;
-      String name = config.sharing().name();
-      String url = config.sharing().heartbeatUrl();
-      boolean verifies = !(config.handler() instanceof Handler.Http http && http.tlsSkipVerify());
-      var settings =
-          new AlertWatch.Settings(
-              name,
-              agent.config().node().name(),
-              ActivityWatcher.query(spec(config)),
-              config.sharing().heartbeatInterval());
-      var receiver =
-          new RunningAlert.Receiver(
-              errors -> handler(config, errors),
-              isForChat(config),
-              url.isEmpty() ? null : Client.requestsTo(url, "POST", verifies));
-      Optional<Path> marker =
-          agent
-              .config()
-              .process()
-              .dataDir()
-              .map(it -> it.resolve("watches").resolve(name + "." + config.datacenter()));
-      alert = new RunningAlert(settings, client, receiver, marker, this);
+    @Override
+    protected WatchHandler handler(Watcher.ErrorOutput errors) {
+      return AgentWatches.handler(watch.config, errors);
+    }
+
+    @Override
+    protected boolean isForChat() {
+      return AgentWatches.isForChat(watch.config);
     }
 
     @Override
     public boolean readsNothing() {
-      return agent.watchProbe().readsNothing(config, token).join();
+      return agent.watchProbe().readsNothing(watch.config, watch.token).join();
     }
 
     @Override
     public void warn(String message, String error) {
-      LOG.atWarn()
-          .addKeyValue("name", config.sharing().name())
-          .addKeyValue("error", error)
-          .log(message);
+      LOG.atWarn().addKeyValue("name", name).addKeyValue("error", error).log(message);
     }
 
     @Override
-    public void error(String message, RuntimeException cause) {
+    protected void error(String message, RuntimeException cause) {
       LOG.error(message, cause);
     }
   }
@@ -266,33 +289,32 @@ final class AgentWatches implements AutoCloseable {
 
   /// Continues each watch whose selection has not changed, so that a reload neither loses nor
   /// repeats a row. One with a corrected handler gets the rows that the former has refused.
-  private void replaceActivityWatches(
-      List<WatchConfig> watches, Function<WatchConfig, Client> clients) {
+  private void replaceActivityWatches(List<Prepared> watches) {
     List<ActivityWatch> former = new ArrayList<>(activityWatches);
     activityWatches.clear();
-    List<WatchConfig> unmatched = new ArrayList<>(watches);
+    List<Prepared> unmatched = new ArrayList<>(watches);
     for (boolean needsSameHandler : List.of(true, false)) {
-      for (WatchConfig watch : List.copyOf(unmatched)) {
+      for (Prepared watch : List.copyOf(unmatched)) {
         former.stream()
-            .filter(it -> it.selectsAs(watch))
-            .filter(it -> !needsSameHandler || it.config.handler().equals(watch.handler()))
+            .filter(it -> it.selectsAs(watch.config))
+            .filter(it -> !needsSameHandler || it.config.handler().equals(watch.config.handler()))
             .findFirst()
             .ifPresent(it -> {
               former.remove(it);
               unmatched.remove(watch);
-              keep(watch, clients.apply(watch), it);
+              keep(watch.config, watch.client(), it);
             });
       }
     }
     former.forEach(it -> it.thread.interrupt());
-    unmatched.forEach(watch -> keep(watch, clients.apply(watch), null));
+    unmatched.forEach(watch -> keep(watch.config, watch.client(), null));
   }
 
   /// @param former the watch to continue; null to start one
   private void keep(WatchConfig watch, Client client, @Nullable ActivityWatch former) {
     ActivityWatcher.Ends ends;
     try {
-      ends = new ActivityWatcher.Ends(client, handler(watch), isForChat(watch));
+      ends = new ActivityWatcher.Ends(client, handler(watch, LOG::warn), isForChat(watch));
     } catch (ClientError e) {
       logInvalidHandler(e);
       if (former != null) {
@@ -332,11 +354,7 @@ final class AgentWatches implements AutoCloseable {
     }
   }
 
-  private interface Loop {
-    void run() throws InterruptedException;
-  }
-
-  private static Thread start(WatchConfig watch, Loop loop) {
+  private static Thread start(WatchConfig watch, AlertWatch.Loop loop) {
     return Thread.ofVirtual()
         .name("watch-" + watch.type())
         .start(() -> {
@@ -354,39 +372,16 @@ final class AgentWatches implements AutoCloseable {
     LOG.atError().addKeyValue("error", error.text()).log("invalid URL of a watch handler");
   }
 
-  /// Does not verify the certificate of the HTTPS listener: this process owns that socket, and the
-  /// certificate need not name its address.
-  private static Client client(
-      WatchConfig watch, String token, String address, AgentConfig config) {
-    TlsConfig https = config.https();
-    return new Client(
-        new ClientConfig(
-            address,
-            Token.of(token),
-            "",
-            false,
-            false,
-            "",
-            "",
-            https.certFile(),
-            https.keyFile(),
-            "",
-            watch.datacenter(),
-            "",
-            "",
-            watch.stale(),
-            Map.of())); // no proxy between an agent and itself
-  }
-
   private static void run(WatchConfig watch, Client client, AgentConfig config)
       throws InterruptedException {
     WatchQuery query =
         WatchQuery.of(spec(watch))
             .storingIn(config.process().dataDir().orElseGet(TemporaryFile::directory));
     if (watch.changes()) {
-      new ChangeWatcher(client, query, handler(watch)).run(SystemClock.INSTANCE, LOG::warn);
+      new ChangeWatcher(client, query, handler(watch, LOG::warn))
+          .run(SystemClock.INSTANCE, LOG::warn);
     } else {
-      new Watcher(client, query, handler(watch)).run(SystemClock.INSTANCE, LOG::warn);
+      new Watcher(client, query, handler(watch, LOG::warn)).run(SystemClock.INSTANCE, LOG::warn);
     }
   }
 
@@ -406,23 +401,19 @@ final class AgentWatches implements AutoCloseable {
         watch.failuresOnly());
   }
 
-  private static WatchHandler handler(WatchConfig watch) {
-    return handler(watch, LOG::warn);
-  }
-
   private static WatchHandler handler(WatchConfig watch, Watcher.ErrorOutput errors) {
     return switch (watch.handler()) {
       case Handler.Script script ->
-          ScriptHandler.detached(
-                  script.command(),
-                  System.getenv(),
-                  errors,
-                  output ->
-                      LOG.atDebug()
-                          .addKeyValue("watch_type", watch.type())
-                          .addKeyValue("output", output)
-                          .log("watch handler output"))
-              .within(watch.isShared() ? SHARED_SCRIPT_TIMEOUT : Duration.ZERO);
+          new ScriptHandler(
+              script.command(),
+              System.getenv(),
+              errors,
+              output ->
+                  LOG.atDebug()
+                      .addKeyValue("watch_type", watch.type())
+                      .addKeyValue("output", output)
+                      .log("watch handler output"),
+              watch.isShared() ? SHARED_SCRIPT_TIMEOUT : Duration.ZERO);
       case Handler.Http http ->
           new HttpHandler(
               Client.requestsTo(http.path(), http.method(), !http.tlsSkipVerify()),
@@ -457,7 +448,7 @@ final class AgentWatches implements AutoCloseable {
     activityWatches.forEach(it -> it.thread.interrupt());
     activityWatches.clear();
     otherWatches = List.of();
-    sharedWatches.forEach(it -> it.alert.close());
+    sharedWatches.forEach(RunningAlert::close);
     sharedWatches = List.of();
   }
 

@@ -22,7 +22,7 @@ public final class KvHistory {
   private final Reads reads;
 
   KvHistory(Reads reads) {
-    this.reads = reads;
+    this.reads = reads.requiring("the history of keys");
   }
 
   /// One change of a key.
@@ -79,7 +79,7 @@ public final class KvHistory {
 
   private Agents.Response readChanges(String prefix, int limit) {
     String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
-    return read(path + "?recurse&limit=" + limit);
+    return reads.get(path + "?recurse&limit=" + limit);
   }
 
   /// Returns the entry of a key as it was this long ago, if it existed.
@@ -93,7 +93,7 @@ public final class KvHistory {
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, Duration age) {
     return Kv.entry(
-        read(Kv.path(key) + "?at=" + Agents.format(Agents.requirePositive("age", age))));
+        reads.get(Kv.path(key) + "?at=" + Agents.format(Agents.requirePositive("age", age))));
   }
 
   /// Returns the entry of a key as it was at an index, if it existed.
@@ -106,11 +106,7 @@ public final class KvHistory {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, long index) {
-    return Kv.entry(read(Kv.path(key) + "?at=" + index));
-  }
-
-  private Agents.Response read(String target) {
-    return reads.requiring("the history of keys").get(target);
+    return Kv.entry(reads.get(Kv.path(key) + "?at=" + index));
   }
 
   private static Change change(Json json) {

@@ -130,7 +130,7 @@ public final class Services {
   /// @throws IllegalArgumentException if the name of the service is empty
   public Watch watch(
       String service, Consumer<? super List<ServiceInstance>> listener, String... tags) {
-    return reads.watch(target(service, tags), Services::instances, listener);
+    return reads.watch(target(service, tags), json -> json.list(Services::instance), listener);
   }
 
   /// Reports the healthy instances with all these tags before it returns, and then those that are
@@ -277,10 +277,6 @@ public final class Services {
     return datacenter.isEmpty()
         ? target
         : Agents.withQuery(target, "dc=" + Agents.encode(datacenter));
-  }
-
-  private static List<ServiceInstance> instances(Json list) {
-    return list.list(Services::instance);
   }
 
   static ServiceInstance instance(Json health) {

@@ -65,17 +65,11 @@ public record AlertProgress(
             .put("Restore", restore)
             .put("Tested", tested);
     if (gap != null) {
-      JsonObject _ =
-          json.put("Gap", new JsonObject().put("ID", gap.id()).put("Reason", gap.reason()));
+      json.put("Gap", new JsonObject().put("ID", gap.id()).put("Reason", gap.reason()));
     }
     if (error != null) {
-      JsonObject _ =
-          json.put(
-              "LastError",
-              new JsonObject()
-                  .put("Text", error.text())
-                  .put("Time", error.time())
-                  .put("Lasts", error.lasts()));
+      JsonObject failure = new JsonObject().put("Text", error.text()).put("Time", error.time());
+      json.put("LastError", failure.put("Lasts", error.lasts()));
     }
     return JsonWriter.compact(json);
   }
@@ -96,14 +90,10 @@ public record AlertProgress(
   }
 
   AlertProgress failed(String text, Instant now) {
-    return error != null && error.lasts() && error.text().equals(text)
-        ? this
-        : new AlertProgress(
-            after,
-            gap,
-            isInGap,
-            restore,
-            tested,
-            new Failure(text, now.truncatedTo(ChronoUnit.MILLIS).toString(), true));
+    if (error != null && error.lasts() && error.text().equals(text)) {
+      return this;
+    }
+    var failure = new Failure(text, now.truncatedTo(ChronoUnit.MILLIS).toString(), true);
+    return new AlertProgress(after, gap, isInGap, restore, tested, failure);
   }
 }

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
@@ -28,10 +27,11 @@ import org.consulkv.watch.Watcher;
 import org.consulkv.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
 
-/// Runs an [AlertWatch] in an agent: its threads, its handler and its heartbeat.
+/// Runs an [AlertWatch] in an agent: its threads, its handler and its heartbeat. The agent adds
+/// what depends on its configuration and its log.
 ///
 /// Threading: thread-safe. The threads are virtual, so that an interrupt ends a read of a socket.
-public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
+public abstract class RunningAlert implements AlertWatch.Host, AutoCloseable {
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
   /// For the release of the lock, which otherwise expires.
@@ -39,50 +39,37 @@ public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
 
   private final AlertWatch.Settings settings;
   private final ClientClock clock;
-  private final Receiver receiver;
-  private final Agent agent;
+  private final @Nullable Supplier<Request> heartbeats;
   private final AlertWatch watch;
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isSendingHeartbeat = new AtomicBoolean();
   private final Optional<Path> marker;
   private volatile boolean hasSeenPosition;
 
-  /// @param handlers creates a handler that reports its errors to the given output
-  /// @param forChat as for [ActivityText#handlerInput]
   /// @param heartbeats creates a request to the dead man's switch; null if there is none
-  public record Receiver(
-      Function<Watcher.ErrorOutput, WatchHandler> handlers,
-      boolean forChat,
-      @Nullable Supplier<Request> heartbeats) {}
-
-  /// What only the agent can do.
-  public interface Agent {
-    /// See [AlertWatch.Host#readsNothing].
-    boolean readsNothing();
-
-    void warn(String message, String error);
-
-    void error(String message, RuntimeException cause);
-  }
-
   /// @param marker exists once this agent has seen a position, to distinguish a lost one from the
   ///   first start
-  /// @throws ClientError if the URL of the handler is malformed
-  public RunningAlert(
+  @SuppressWarnings("this-escape") // the watch calls its host only after the start
+  protected RunningAlert(
       AlertWatch.Settings settings,
       Transport transport,
-      Receiver receiver,
-      Optional<Path> marker,
-      Agent agent) {
+      @Nullable Supplier<Request> heartbeats,
+      Optional<Path> marker) {
     this.settings = settings;
-    this.receiver = receiver;
+    this.heartbeats = heartbeats;
     this.marker = marker;
-    this.agent = agent;
-    var _ = receiver.handlers().apply(_ -> {});
     clock = transport.clock();
     hasSeenPosition = marker.filter(Files::exists).isPresent();
     watch = new AlertWatch(settings, transport, this);
   }
+
+  /// Creates a handler that reports its errors to this output.
+  protected abstract WatchHandler handler(Watcher.ErrorOutput errors);
+
+  /// As for [ActivityText#handlerInput].
+  protected abstract boolean isForChat();
+
+  protected abstract void error(String message, RuntimeException cause);
 
   public void start() {
     for (AlertWatch.Loop loop : watch.loops()) {
@@ -101,7 +88,7 @@ public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
         try {
           loop.run();
         } catch (RuntimeException e) {
-          agent.error("a shared watch has failed unexpectedly, and starts again", e);
+          error("a shared watch has failed unexpectedly, and starts again", e);
           clock.pause(HEARTBEAT_TIMEOUT);
         }
       }
@@ -113,10 +100,9 @@ public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
   @Override
   public void deliver(List<JsonObject> rows, String index) {
     var error = new AtomicReference<>("the handler was interrupted");
-    WatchHandler handler = receiver.handlers().apply(error::set);
+    WatchHandler handler = handler(error::set);
     try {
-      if (!ActivityWatcher.handle(
-              handler, index, ActivityText.handlerInput(rows, receiver.forChat()))
+      if (!ActivityWatcher.handle(handler, index, ActivityText.handlerInput(rows, isForChat()))
           || handler.hasFailed()) {
         throw new ClientError(
             Objects.requireNonNull(error.get()).replace(HttpHandler.LOG_PREFIX, ""));
@@ -134,15 +120,9 @@ public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
 
   @Override
   public void heartbeat() {
-    Supplier<Request> requests = receiver.heartbeats();
+    Supplier<Request> requests = heartbeats;
     if (requests != null && !isSendingHeartbeat.getAndSet(true)) {
-      Thread.startVirtualThread(() -> {
-        try {
-          sendHeartbeat(requests);
-        } finally {
-          isSendingHeartbeat.set(false);
-        }
-      });
+      Thread.startVirtualThread(() -> sendHeartbeat(requests));
     }
   }
 
@@ -153,12 +133,9 @@ public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
       var _ = ActivityWatcher.handle(handler, "0", JsonWriter.compact(body));
     } catch (IOException e) {
       heartbeatFailed(FileErrors.describe(e));
+    } finally {
+      isSendingHeartbeat.set(false);
     }
-  }
-
-  @Override
-  public boolean readsNothing() {
-    return agent.readsNothing();
   }
 
   @Override
@@ -181,11 +158,6 @@ public final class RunningAlert implements AlertWatch.Host, AutoCloseable {
     } catch (IOException e) {
       warn("failed to note that a shared watch has started", FileErrors.describe(e));
     }
-  }
-
-  @Override
-  public void warn(String message, String error) {
-    agent.warn(message, error);
   }
 
   /// Hands the lock over, if that is quick.

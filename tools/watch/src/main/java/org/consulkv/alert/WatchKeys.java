@@ -3,10 +3,7 @@ package org.consulkv.alert;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -89,27 +86,22 @@ public record WatchKeys(Transport transport, String name) {
   }
 
   private Content read(Request request) {
-    Map<String, JsonObject> entries = new HashMap<>();
     try (Response response = request.param("recurse", "").send()) {
       response.expect(200, 404);
+      JsonObject entries = new JsonObject();
       if (response.status() == 200) {
         response.objects().forEach(entry -> entries.put(entry.text("Key"), entry));
       }
-      return content(response.index(), entries);
+      JsonObject lock = entries.object(prefix(name) + "lock");
+      String test = value(entries.object(prefix(name) + "test"));
+      return new Content(
+          response.index(),
+          value(lock),
+          lock.number("ModifyIndex"),
+          !lock.text("TTL").isEmpty(),
+          AlertProgress.parse(value(entries.object(prefix(name) + "position"))),
+          test.matches("[0-9]{1,18}") ? Long.parseLong(test) : 0);
     }
-  }
-
-  private Content content(long index, Map<String, JsonObject> entries) {
-    Function<String, JsonObject> entry =
-        key -> entries.getOrDefault(prefix(name) + key, new JsonObject());
-    String test = value(entry.apply("test"));
-    return new Content(
-        index,
-        value(entry.apply("lock")),
-        entry.apply("lock").number("ModifyIndex"),
-        !entry.apply("lock").text("TTL").isEmpty(),
-        AlertProgress.parse(value(entry.apply("position"))),
-        test.matches("[0-9]{1,18}") ? Long.parseLong(test) : 0);
   }
 
   private static String value(JsonObject entry) {

@@ -40,21 +40,30 @@ public final class ScriptHandler implements WatchHandler {
 
   private final Watcher.ErrorOutput errors;
   private final @Nullable Consumer<String> output;
-  private Duration limit = Duration.ZERO;
+  private final Duration limit;
   private boolean failed;
   private @Nullable ChildProcess running;
   private boolean stopped;
 
-  private ScriptHandler(
+  /// Creates the handler for an agent's configuration, which is *detached*: if the program fails,
+  /// an error is logged and the watch continues.
+  ///
+  /// @param environment the program's environment variables, to which CONSUL_INDEX is added
+  /// @param output receives the start of the program's output after it has ended; null only for
+  ///   [#attached]
+  /// @param limit a program that runs for longer is killed, and has failed; zero for none
+  public ScriptHandler(
       List<String> command,
       Map<String, String> environment,
       Watcher.ErrorOutput errors,
-      @Nullable Consumer<String> output) {
+      @Nullable Consumer<String> output,
+      Duration limit) {
     this.command = List.copyOf(command);
     this.environment = Map.copyOf(environment);
 
     this.errors = errors;
     this.output = output;
+    this.limit = limit;
   }
 
   /// Returns the handler for the command line: the program writes to this process's output, and its
@@ -63,26 +72,7 @@ public final class ScriptHandler implements WatchHandler {
   /// @param environment the program's environment variables, to which CONSUL_INDEX is added
   public static ScriptHandler attached(
       List<String> command, Map<String, String> environment, Watcher.ErrorOutput errors) {
-    return new ScriptHandler(command, environment, errors, null);
-  }
-
-  /// Returns the handler for an agent's configuration: if the program fails, an error is logged and
-  /// the watch continues.
-  ///
-  /// @param environment the program's environment variables, to which CONSUL_INDEX is added
-  /// @param output receives the start of the program's output after it has ended
-  public static ScriptHandler detached(
-      List<String> command,
-      Map<String, String> environment,
-      Watcher.ErrorOutput errors,
-      Consumer<String> output) {
-    return new ScriptHandler(command, environment, errors, output);
-  }
-
-  /// Kills a [detached][#detached] program that runs for longer, which counts as its failure.
-  public ScriptHandler within(Duration time) {
-    limit = time;
-    return this;
+    return new ScriptHandler(command, environment, errors, null, Duration.ZERO);
   }
 
   /// Returns the command that passes a command line to the shell.
@@ -109,11 +99,10 @@ public final class ScriptHandler implements WatchHandler {
   public boolean handle(String cursor, WatchResult result) {
     String problem = run(cursor, result);
     failed = !problem.isEmpty();
-    if (!failed) {
-      return true;
+    if (failed) {
+      errors.print("Error executing handler: " + SecretUrls.redact(problem));
     }
-    errors.print("Error executing handler: " + SecretUrls.redact(problem));
-    return output != null;
+    return !failed || output != null;
   }
 
   /// Terminates an [attached][#attached] program that is running, with its processes, and starts no

@@ -31,12 +31,12 @@ class ScriptHandlerTest {
   void killsAProgramThatExceedsItsTime(@TempDir Path folder) throws IOException {
     List<String> errors = new ArrayList<>();
     ScriptHandler handler =
-        ScriptHandler.detached(
-                List.of("/bin/sh", "-c", "tail -f /dev/null"),
-                System.getenv(),
-                errors::add,
-                _ -> {})
-            .within(Duration.ofMillis(50));
+        new ScriptHandler(
+            List.of("/bin/sh", "-c", "tail -f /dev/null"),
+            System.getenv(),
+            errors::add,
+            _ -> {},
+            Duration.ofMillis(50));
     try (var result = new WatchResult(folder)) {
       handler.handle("7", result);
     }
