@@ -112,10 +112,6 @@ final class Agents implements AutoCloseable {
     this.cancellations = ConcurrentHashMap.newKeySet();
   }
 
-  private Agents(Agents base, Failover failover, String extension, Duration timeout) {
-    this(base, failover, extension, timeout, base.headers, base.lane);
-  }
-
   private Agents(
       Agents base,
       Failover failover,
@@ -155,7 +151,7 @@ final class Agents implements AutoCloseable {
       if (raw.headers().firstValue("Content-Type").orElse("").startsWith("text/html")
           && !raw.request().method().equals("GET")) {
         throw new ConsulException(
-            status(), describe(raw.request()), "a web page, such as the login page of a proxy");
+            status(), describe(raw.request()), "a web page, such as the login page of a proxy", "");
       }
     }
 
@@ -240,7 +236,7 @@ final class Agents implements AutoCloseable {
   }
 
   RetryBudget retryBudget() {
-    return failover.budget();
+    return failover.retryBudget();
   }
 
   Credentials credentials() {
@@ -254,7 +250,7 @@ final class Agents implements AutoCloseable {
 
   /// Directs later calls to another agent than the one that sent this response.
   void leaveAgentOf(Response response) {
-    failover.leave(response.address()::equals);
+    failover.leave(response.address());
   }
 
   boolean hasSeveralAgents() {
@@ -263,7 +259,7 @@ final class Agents implements AutoCloseable {
 
   /// Returns a variant that sends requests only to agents of consul-kv.
   Agents requiring(String feature) {
-    return new Agents(this, failover, feature, timeout);
+    return new Agents(this, failover, feature, timeout, headers, lane);
   }
 
   /// Returns a variant for renewals and releases, whose retries need no budget. They wait for no
@@ -303,7 +299,7 @@ final class Agents implements AutoCloseable {
   }
 
   private Agents with(List<String> addresses, Duration limit) {
-    return new Agents(this, failover.among(addresses), extension, limit);
+    return new Agents(this, failover.among(addresses), extension, limit, headers, lane);
   }
 
   /// Runs requests that must reach the same agent, and starts again with the next agent if it
@@ -373,26 +369,12 @@ final class Agents implements AutoCloseable {
       String address, String method, String target, byte[] body, Duration limit) {
     long startNanos = System.nanoTime();
     try (Lease lease = borrow(address, limit)) {
-      return sendTo(
-          address,
-          method,
-          target,
-          body,
-          rest(limit, startNanos),
-          request ->
-              exchange(lease, request, BodyHandlers.ofByteArray(), limit, startNanos, false));
+      return sendOn(lease, address, method, target, body, limit, startNanos, false);
     }
   }
 
   /// Repeats a request that was denied while its token was being replaced. It had no effect.
-  private Response sendTo(
-      String address,
-      String method,
-      String target,
-      byte[] body,
-      Duration limit,
-      Function<HttpRequest, HttpResponse<byte[]>> exchange) {
-    long startNanos = System.nanoTime();
+  private Response sendOn(Lease lease, String address, String method, String target, byte[] body, Duration limit, long startNanos, boolean isRevocable) {
     HttpRequest request;
     Response response;
     do {
@@ -400,7 +382,7 @@ final class Agents implements AutoCloseable {
           request(address, target, rest(limit, startNanos))
               .method(method, BodyPublishers.ofByteArray(body))
               .build();
-      response = new Response(address, exchange.apply(request));
+      response = new Response(address, exchange(lease, request, BodyHandlers.ofByteArray(), limit, startNanos, isRevocable));
     } while (response.status() == 403 && credentials.hasNewerTokenThan(request));
     if (response.status() >= 500
         || (response.status() == 429
@@ -456,14 +438,7 @@ final class Agents implements AutoCloseable {
   private Optional<Response> block(
       Lease lease, String address, String query, Duration limit, long startNanos) {
     try (lease) {
-      return Optional.of(
-          sendTo(
-              address,
-              "GET",
-              query,
-              NO_BODY,
-              rest(limit, startNanos),
-              it -> exchange(lease, it, BodyHandlers.ofByteArray(), limit, startNanos, true)));
+      return Optional.of(sendOn(lease, address, "GET", query, NO_BODY, limit, startNanos, true));
     } catch (ConsulException e) {
       lease.failed(e);
       if (e.kind() == Kind.CONNECTION_LOST && (lease.isRevoked() || lease.isShared())) {
@@ -520,10 +495,6 @@ final class Agents implements AutoCloseable {
     HttpRequest.Builder request = HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1);
     headers.forEach(request::header);
     return credentials.addTo(request);
-  }
-
-  static boolean isStream(HttpHeaders headers) {
-    return headers.firstValue("Content-Type").orElse("").startsWith(NDJSON);
   }
 
   <T> HttpResponse<T> exchange(

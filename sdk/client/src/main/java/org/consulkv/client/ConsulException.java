@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.NetworkFault;
-import org.consulkv.protocol.http.RequestFailure;
 import org.jspecify.annotations.Nullable;
 
 /// A call failed. Expected outcomes, such as a missing key or a refused compare-and-set, are return
@@ -78,10 +77,6 @@ public final class ConsulException extends RuntimeException {
     this.error = cause.error;
   }
 
-  ConsulException(int status, String call, String body) {
-    this(status, call, body, "");
-  }
-
   /// @param errorKind empty if there is none
   ConsulException(int status, String call, String body, String errorKind) {
     this(
@@ -116,17 +111,16 @@ public final class ConsulException extends RuntimeException {
       return classified(message, FailureKind.OTHER, NetworkFault.CERTIFICATE_UNTRUSTED);
     }
     return switch (kind) {
-      case UNREACHABLE -> classified(message, FailureKind.NO_RESPONSE, NetworkFault.UNREACHABLE);
+      case UNREACHABLE -> ClientError.ofNetwork(message, "", NetworkFault.UNREACHABLE, message);
       case TIMEOUT, CONNECTION_LOST, NO_INSTANCE, SERVER_ERROR ->
-          new ClientError(message, RequestFailure.NO_RESPONSE);
+          new ClientError(message, ClientError.NO_RESPONSE);
       case UNSUPPORTED -> classified(message, FailureKind.EXCLUDED, NetworkFault.OTHER);
       case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE -> new ClientError(message);
     };
   }
 
   private static ClientError classified(String message, FailureKind kind, NetworkFault fault) {
-    int status = kind == FailureKind.NO_RESPONSE ? RequestFailure.NO_RESPONSE : -1;
-    return new ClientError(message, status, kind, fault, message, Duration.ZERO);
+    return new ClientError(message, "", -1, kind, fault, message);
   }
 
   /// Returns the error that a protocol has thrown, as one of the public API.

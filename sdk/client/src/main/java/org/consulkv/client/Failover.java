@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
@@ -20,61 +19,43 @@ import org.consulkv.protocol.retry.Retries.Next;
 /// [Retries.Call] decides whether a call is repeated.
 ///
 /// Threading: thread-safe; of several calls that see one failure, only the first moves on.
-final class Failover {
-  private final List<String> addresses;
-  private final ClientClock clock;
-  private final RetryBudget budget;
-  private final boolean isVital;
-  private final AtomicInteger current;
-
-  /// The addresses of the agents whose last call has failed.
-  private final Set<String> failing;
-
-  /// @param clock ends a pause when the client is closed
+///
+/// @param clock ends a pause when the client is closed
+/// @param position that of the current agent in the addresses
+/// @param failing the addresses of the agents whose last call has failed
+record Failover(
+    List<String> addresses,
+    ClientClock clock,
+    RetryBudget budget,
+    boolean isVital,
+    AtomicInteger position,
+    Set<String> failing) {
   Failover(List<String> addresses, ClientClock clock, RetryBudget budget) {
-    this.addresses = List.copyOf(addresses);
-    this.clock = clock;
-    this.budget = budget;
-    isVital = false;
-    current = new AtomicInteger();
-    failing = ConcurrentHashMap.newKeySet();
-  }
-
-  private Failover(Failover base, List<String> addresses, AtomicInteger current, boolean isVital) {
-    this.addresses = List.copyOf(addresses);
-    this.current = current;
-    this.isVital = isVital;
-    clock = base.clock;
-    budget = base.budget;
-    failing = base.failing;
+    this(addresses, clock, budget, false, new AtomicInteger(), ConcurrentHashMap.newKeySet());
   }
 
   /// Returns a variant that makes its own choice among these agents.
   Failover among(List<String> others) {
-    return new Failover(this, others, new AtomicInteger(), isVital);
+    return new Failover(others, clock, budget, isVital, new AtomicInteger(), failing);
   }
 
   /// Returns a variant for calls that keep something alive or give it up. They need no budget.
   Failover vital() {
-    return new Failover(this, addresses, current, true);
+    return new Failover(addresses, clock, budget, true, position, failing);
   }
 
-  RetryBudget budget() {
+  RetryBudget retryBudget() {
     return isVital ? RetryBudget.UNLIMITED : budget;
   }
 
-  List<String> addresses() {
-    return addresses;
-  }
-
   String current() {
-    return addresses.get(current.get());
+    return addresses.get(position.get());
   }
 
   /// Directs later calls to the next agent, if this is the address of the current one.
-  void leave(Predicate<String> isAddress) {
-    current.updateAndGet(
-        agent -> isAddress.test(addresses.get(agent)) ? (agent + 1) % addresses.size() : agent);
+  void leave(String address) {
+    position.updateAndGet(
+        agent -> address.equals(addresses.get(agent)) ? (agent + 1) % addresses.size() : agent);
   }
 
   /// Runs an action with each agent in turn, until it succeeds or must not be repeated.
@@ -82,7 +63,7 @@ final class Failover {
   /// @param refusalLimit for how long to wait out refusals, from the first one
   <T> T call(Duration limit, Duration refusalLimit, Function<Attempt, T> action) {
     long startNanos = System.nanoTime();
-    int first = current.get();
+    int first = position.get();
     List<ConsulException> failures = new ArrayList<>();
     var retries = new Retries.Call(clock, budget, limit, refusalLimit);
     if (isVital) {
@@ -183,7 +164,7 @@ final class Failover {
     void failed(ConsulException error) {
       if (error.toClientError().isFaultOfAgent()) {
         failing.add(address());
-        current.compareAndSet(agent, (agent + 1) % addresses.size());
+        position.compareAndSet(agent, (agent + 1) % addresses.size());
       }
     }
 
@@ -200,7 +181,7 @@ final class Failover {
     }
 
     private Duration remaining() {
-      return limit.minusNanos(System.nanoTime() - startNanos);
+      return Agents.rest(limit, startNanos);
     }
   }
 }

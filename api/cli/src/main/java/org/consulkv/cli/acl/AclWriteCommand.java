@@ -7,7 +7,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -71,7 +71,7 @@ public abstract class AclWriteCommand extends AclCommand {
   }
 
   @Override
-  protected final List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected final List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isInvalid() ? explainRefusal(sent, lookups) : List.of();
   }
 

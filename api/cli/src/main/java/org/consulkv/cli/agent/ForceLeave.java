@@ -10,7 +10,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 
 /// `consul force-leave`.
 public final class ForceLeave extends ClientCommand {
@@ -49,7 +49,7 @@ public final class ForceLeave extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isInvalid()
         ? List.of("\"consul members\" lists the names of the nodes.")
         : List.of();

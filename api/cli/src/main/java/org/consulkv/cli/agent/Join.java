@@ -11,7 +11,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
 
 /// `consul join`.
 public final class Join extends OneAgentCommand {
@@ -57,7 +56,7 @@ public final class Join extends OneAgentCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isInvalid() && failed.path().matches(".*(:|%3A)(?!830[12])[0-9]+")
         ? List.of(
             "Give the other agent's gossip address. Its port is 8301 by default, not that of HTTP.")

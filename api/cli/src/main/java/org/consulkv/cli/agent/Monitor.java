@@ -17,7 +17,7 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 
 /// `consul monitor`.
@@ -102,7 +102,7 @@ public final class Monitor extends OneAgentCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.kind() == FailureKind.BAD_REQUEST
         ? List.of("The levels are trace, debug, info, warn and error.")
         : List.of();

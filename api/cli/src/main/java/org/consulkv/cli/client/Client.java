@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.Transport;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// JDK, and reach Unix sockets. Opens a connection for each request.
 ///
 /// Threading: thread-safe; requests may be sent from several threads.
-
 public final class Client implements Transport {
   final ClientConfig config;
   final AgentAddress target;
@@ -31,23 +29,30 @@ public final class Client implements Transport {
   final boolean isForAgent;
 
   private final Usage usage;
+  private final Token token;
 
   /// See [#forOneAgent]; null if any agent may act.
   final @Nullable String node;
 
   public Client(ClientConfig config) {
-    this(config, AgentAddress.parse(config.address(), config.tls()), null, new Usage(), null, true);
+    this(config, AgentAddress.parse(config.address(), config.tls()), true);
+  }
+
+  private Client(ClientConfig config, AgentAddress target, boolean isForAgent) {
+    this(config, target, config.token(), null, new Usage(), null, isForAgent);
   }
 
   private Client(
       ClientConfig config,
       AgentAddress target,
+      Token token,
       @Nullable Duration timeout,
       Usage usage,
       @Nullable String node,
       boolean isForAgent) {
     this.config = config;
     this.target = target;
+    this.token = token;
     this.timeout = timeout;
     this.usage = usage;
     this.node = node;
@@ -66,36 +71,27 @@ public final class Client implements Transport {
       throw new ClientError(
           "malformed URL of a handler; it needs a host, and a port must be a number");
     }
-    var config =
-        new ClientConfig(
-            url,
-            Token.NONE,
-            "",
-            false,
-            verifyTls,
-            "",
-            "",
-            "",
-            "",
-            "",
-            "",
-            "",
-            "",
-            false,
-            System.getenv());
-    return () ->
-        new Client(config, to.server(), null, new Usage(), null, false)
-            .request(method, to.location());
+    var config = ClientConfig.of(url, verifyTls);
+    return () -> new Client(config, to.server(), false).request(method, to.location());
   }
 
   /// Returns a client for the same address, whose server is not an agent.
   public Client toOtherServer() {
-    return new Client(config, target, timeout, usage, node, false);
+    return new Client(config, target, token, timeout, usage, node, false);
   }
 
   /// Returns the name or IP address of the agent; `localhost` for a unix socket.
   public String host() {
     return target.unix() ? "localhost" : target.host();
+  }
+
+  /// The server as `host:port` or the path of a socket, without a password.
+  public String address() {
+    return target.unix() ? target.host() : target.hostPort().toString();
+  }
+
+  public boolean usesTls() {
+    return target.tls();
   }
 
   /// Whether requests name a datacenter.
@@ -132,7 +128,7 @@ public final class Client implements Transport {
 
   @Override
   public String token() {
-    return config.token().secret();
+    return token.secret();
   }
 
   public boolean hasToken() {
@@ -141,23 +137,13 @@ public final class Client implements Transport {
 
   @Override
   public ClientError unexpected(Response response, ClientError error) {
-    return failed(response.request().path(), error);
+    return failed(error);
   }
 
   /// Reports a failure to the [listener][Usage#onFailure], and returns it.
-  ClientError failed(String path, ClientError error) {
-    String address = target.unix() ? target.host() : target.hostPort().toString();
+  ClientError failed(ClientError error) {
     usage.attempted = true;
-    usage.failureListener.accept(
-        new RequestFailure(
-            address,
-            target.tls(),
-            path,
-            error.status(),
-            error.kind(),
-            error.fault(),
-            error.reason(),
-            error.text()));
+    usage.failureListener.accept(error);
     return error;
   }
 
@@ -177,7 +163,7 @@ public final class Client implements Transport {
   ///
   /// @param name its node name; empty for the agent that has the address to itself
   public Client forOneAgent(String name) {
-    return new Client(config, target, timeout, usage, name, isForAgent);
+    return new Client(config, target, token, timeout, usage, name, isForAgent);
   }
 
   /// Returns a client for the same agent that sends another token.
@@ -186,40 +172,19 @@ public final class Client implements Transport {
   }
 
   /// As [#withToken(String)], for a token that may change.
-  public Client withToken(Token token) {
-    return new Client(
-        new ClientConfig(
-            config.address(),
-            token,
-            config.basicAuth(),
-            config.tls(),
-            config.tlsVerify(),
-            config.caFile(),
-            config.caPath(),
-            config.clientCert(),
-            config.clientKey(),
-            config.tlsServerName(),
-            config.datacenter(),
-            config.namespace(),
-            config.partition(),
-            config.stale(),
-            config.environment()),
-        target,
-        timeout,
-        usage,
-        node,
-        isForAgent);
+  public Client withToken(Token other) {
+    return new Client(config, target, other, timeout, usage, node, isForAgent);
   }
 
   @Override
   public Client withTimeout(Duration limit) {
-    return new Client(config, target, limit, usage, node, isForAgent);
+    return new Client(config, target, token, limit, usage, node, isForAgent);
   }
 
   /// Returns a client for the lookups of a hint, which do not count in [#usage].
   @Override
   public Client forHints() {
-    return new Client(config).withTimeout(Duration.ofSeconds(2));
+    return new Client(config).withToken(token).withTimeout(Duration.ofSeconds(2));
   }
 
   public Usage usage() {
@@ -234,12 +199,11 @@ public final class Client implements Transport {
     private final Set<String> applied = ConcurrentHashMap.newKeySet();
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong anonymousEmptyReads = new AtomicLong();
-    private volatile boolean any;
     private volatile boolean attempted;
     private volatile boolean written;
     private volatile boolean filtered;
     private volatile @Nullable Refusals refusals;
-    private volatile Consumer<RequestFailure> failureListener = _ -> {};
+    private volatile Consumer<ClientError> failureListener = _ -> {};
     private volatile Runnable thresholdListener = () -> {};
 
     /// Makes requests wait and try again after a [refusal][Refusals].
@@ -259,7 +223,7 @@ public final class Client implements Transport {
     }
 
     /// Sets the listener that learns of each failure before its [ClientError] is thrown.
-    public void onFailure(Consumer<RequestFailure> listener) {
+    public void onFailure(Consumer<ClientError> listener) {
       failureListener = listener;
     }
 
@@ -297,7 +261,7 @@ public final class Client implements Transport {
 
     /// @param parameters as `name=value`
     void add(List<String> parameters, Response response) {
-      any = true;
+      attempted = true;
       List<String> ignored =
           List.of(response.header("X-Consul-Ignored-Parameters").split(", ", -1));
       for (String parameter : parameters) {
@@ -311,7 +275,7 @@ public final class Client implements Transport {
 
     /// Whether there was any request, also one without a response.
     public boolean anyAttempt() {
-      return any || attempted;
+      return attempted;
     }
 
     /// Whether a request had this query parameter, and the agent did not report it as ignored.

@@ -33,12 +33,16 @@ public record ClientConfig(
 
   /// Returns a configuration with an address and defaults for everything else.
   public static ClientConfig of(String address) {
+    return of(address, true);
+  }
+
+  static ClientConfig of(String address, boolean tlsVerify) {
     return new ClientConfig(
         address,
         Token.NONE,
         "",
         false,
-        true,
+        tlsVerify,
         "",
         "",
         "",

@@ -7,6 +7,7 @@ import java.io.SequenceInputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,6 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +46,7 @@ final class Exchange {
 
   private final Client client;
   private final Request request;
-  private final ClientConfig config;
-  private final AgentAddress target;
-  private final @Nullable Duration timeout;
-  private final Client.Usage usage;
-  private final boolean toAgent;
-  private final @Nullable String node;
-  private final String method;
-  private final String path;
   private final Map<String, List<String>> headers;
-  private final byte @Nullable [] body;
-  private final Request.@Nullable Upload stream;
 
   /// The token of the last attempt.
   private String secret = "";
@@ -64,17 +54,7 @@ final class Exchange {
   Exchange(Client client, Request request) {
     this.client = client;
     this.request = request;
-    config = client.config;
-    target = client.target;
-    timeout = client.timeout;
-    usage = client.usage();
-    toAgent = client.isForAgent;
-    node = client.node;
-    method = request.method();
-    path = request.path();
     headers = new LinkedHashMap<>(request.headers());
-    body = request.body();
-    stream = request.upload();
   }
 
   /// Sends the request, follows redirects, and reads the status and headers of the response.
@@ -94,7 +74,7 @@ final class Exchange {
   }
 
   private Response sendWhileRefused() {
-    Refusals refusals = usage.refusals();
+    Refusals refusals = client.usage().refusals();
     try {
       return refusals == null
           ? follow()
@@ -102,7 +82,7 @@ final class Exchange {
               request,
               this::follow,
               Objects.requireNonNullElse(
-                  request.refusalWait(), Objects.requireNonNullElse(timeout, REFUSAL_WAIT)));
+                  request.refusalWait(), Objects.requireNonNullElse(client.timeout, REFUSAL_WAIT)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ClientError(describe() + ": interrupted");
@@ -111,8 +91,8 @@ final class Exchange {
 
   /// Sends the request once, and follows redirects.
   private Response follow() {
-    secret = config.token().secret();
-    Redirect at = new Redirect(target, target.prefix() + request.pathAndQuery());
+    secret = client.token();
+    Redirect at = new Redirect(client.target, client.target.prefix() + request.pathAndQuery());
     for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
       Response response = sendToIntended(at);
       int status = response.status();
@@ -143,18 +123,18 @@ final class Exchange {
   /// follows 301 and 302 only to the same endpoint elsewhere, as from HTTP to HTTPS.
   private boolean mayRepeat(int status, Redirect from, Redirect to) {
     // Other bodies have tokens, gossip keys, private keys, or the passwords of checks.
-    boolean isData = path.matches("/v1/(kv|txn|session|event)(/.*)?");
-    boolean mayHoldSecret = path.startsWith("/v1/acl/") || (body != null && !isData);
-    if (toAgent && (stream != null || (mayHoldSecret && !target.isSameHost(to.server())))) {
+    boolean isData = request.path().matches("/v1/(kv|txn|session|event)(/.*)?");
+    boolean mayHoldSecret = request.path().startsWith("/v1/acl/") || (request.body() != null && !isData);
+    if (client.isForAgent && (request.upload() != null || (mayHoldSecret && !client.target.isSameHost(to.server())))) {
       return false;
     }
-    return method.equals("GET")
+    return request.method().equals("GET")
         || status >= 307
         || (status != 303 && !to.equals(from) && to.location().endsWith(request.pathAndQuery()));
   }
 
   private Response verified(Response response, Redirect from) {
-    if (!toAgent) {
+    if (!client.isForAgent) {
       return response;
     }
     Response agents = fromAgent(response);
@@ -169,7 +149,7 @@ final class Exchange {
     }
     // Without the token, lists would silently lack what the anonymous token may not read.
     if (!secret.isEmpty()
-        && !target.isSameHost(from.server())
+        && !client.target.isSameHost(from.server())
         && (response.status() == 403
             || response.header("X-Consul-Default-Acl-Policy").equals("deny"))) {
       throw failure(
@@ -195,7 +175,7 @@ final class Exchange {
     String type = Ascii.lower(response.header("Content-Type"));
     if (type.contains("html")) {
       return null;
-    } else if (method.equals("GET") || response.status() == 404 || type.contains("json")) {
+    } else if (request.method().equals("GET") || response.status() == 404 || type.contains("json")) {
       return response;
     }
     try {
@@ -219,7 +199,7 @@ final class Exchange {
   /// Connects again while a load balancer chooses other agents than the named one.
   private Response sendToIntended(Redirect to) {
     Response response = sendTo(to);
-    int limit = node == null || node.isEmpty() ? 1 : MAX_CONNECTIONS_FOR_AGENT;
+    int limit = client.node == null || client.node.isEmpty() ? 1 : MAX_CONNECTIONS_FOR_AGENT;
     for (int tried = 1; tried < limit && response.status() == MISDIRECTED; tried++) {
       response.close();
       response = sendTo(to);
@@ -229,41 +209,35 @@ final class Exchange {
 
   private Response sendTo(Redirect to) {
     AgentAddress server = to.server();
-    boolean named = !config.tlsServerName().isEmpty() && target.isSameHost(server);
+    boolean named = !client.config.tlsServerName().isEmpty() && client.target.isSameHost(server);
     BlockingQuery blocking = request.blocking();
     Connection connection = null;
     try {
       HttpProxy proxy =
           server.unix()
               ? null
-              : new ProxySettings(config.environment())
+              : new ProxySettings(client.config.environment())
                   .select(server.tls(), server.hostPort())
                   .orElse(null);
       connection =
           Connection.open(
-              config,
+              client.config,
               server,
-              named ? config.tlsServerName() : server.host(),
+              named ? client.config.tlsServerName() : server.host(),
               proxy,
-              timeout == null || blocking == null ? timeout : timeout.plus(blocking.longest()));
-      if (toAgent && path.startsWith("/v1/agent/")) {
+              client.timeout == null || blocking == null ? client.timeout : client.timeout.plus(blocking.longest()));
+      if (client.isForAgent && request.path().startsWith("/v1/agent/")) {
         describeWay(connection.tcpSocket(), server, proxy != null);
       }
       write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection);
       return ResponseReader.read(connection, request);
     } catch (IOException e) {
-      close(connection);
+      if (connection != null) {
+        connection.close();
+      }
       NetError error = NetError.of(e, server);
       String message = describe() + ": " + error.text();
-      throw client.failed(
-          path,
-          new ClientError(
-              message,
-              RequestFailure.NO_RESPONSE,
-              FailureKind.NO_RESPONSE,
-              error.fault(),
-              error.text(),
-              Duration.ZERO));
+      throw client.failed(ClientError.ofNetwork(message, request.path(), error.fault(), error.text()));
     }
   }
 
@@ -271,21 +245,21 @@ final class Exchange {
     if (socket != null) {
       headers.put("X-Consul-Connection", List.of(ConnectionEnds.of(socket, server, isProxied)));
     }
-    if (node != null) {
+    if (client.node != null) {
       String unnamed = socket == null ? "unix" : "direct";
       headers.put(
           "X-Consul-Agent",
-          List.of(node.isEmpty() ? unnamed : "node=" + PercentEncoding.query(node)));
+          List.of(client.node.isEmpty() ? unnamed : "node=" + PercentEncoding.query(client.node)));
     }
   }
 
   private void recordUse(Response response) {
     List<String> params = request.params();
-    usage.add(params, response);
-    if (!method.equals("GET")) {
-      usage.addWrite();
-    } else if (!PREPARATIONS.contains(path)) {
-      usage.addRead(response);
+    client.usage().add(params, response);
+    if (!request.method().equals("GET")) {
+      client.usage().addWrite();
+    } else if (!PREPARATIONS.contains(request.path())) {
+      client.usage().addRead(response);
       if (response.status() == 404 && (params.contains("recurse=") || params.contains("keys="))) {
         response.recordEmpty();
       }
@@ -294,31 +268,25 @@ final class Exchange {
 
   /// `Get "http://127.0.0.1:8500/v1/kv/foo"`.
   private String describe() {
-    return method.charAt(0)
-        + lowerCase(method.substring(1))
+    return request.method().charAt(0)
+        + Ascii.lower(request.method().substring(1))
         + " \""
-        + target.scheme()
+        + client.target.scheme()
         + "://"
-        + target.authority()
-        + target.prefix()
+        + client.target.authority()
+        + client.target.prefix()
         + request.pathAndQuery()
         + "\"";
-  }
-
-  private static String lowerCase(String word) {
-    StringBuilder lower = new StringBuilder(word.length());
-    for (int i = 0; i < word.length(); i++) {
-      lower.append((char) (word.charAt(i) | 0x20));
-    }
-    return lower.toString();
   }
 
   /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
   private void write(Redirect to, @Nullable HttpProxy forwarder, Connection connection)
       throws IOException {
     AgentAddress server = to.server();
+    byte[] body = request.body();
+    Request.Upload stream = request.upload();
     StringBuilder head = new StringBuilder(256);
-    head.append(method).append(forwarder == null ? " " : " http://" + server.authority());
+    head.append(request.method()).append(forwarder == null ? " " : " http://" + server.authority());
     head.append(to.location()).append(" HTTP/1.1\r\n");
     for (Map.Entry<String, List<String>> header : headersFor(server).entrySet()) {
       for (String value : header.getValue()) {
@@ -328,7 +296,7 @@ final class Exchange {
     if (forwarder != null) {
       head.append(forwarder.authorizationLine());
     }
-    if (stream != null || body != null || !method.equals("GET")) {
+    if (stream != null || body != null || !request.method().equals("GET")) {
       long length = stream != null ? stream.length() : body == null ? 0 : body.length;
       head.append("Content-Length: ").append(length).append("\r\n");
     }
@@ -351,7 +319,7 @@ final class Exchange {
 
   /// Another host than the target receives no credentials, and its own name.
   private Map<String, List<String>> headersFor(AgentAddress server) {
-    boolean isTarget = target.isSameHost(server);
+    boolean isTarget = client.target.isSameHost(server);
     Map<String, List<String>> all = new LinkedHashMap<>();
     all.put("Host", List.of(server.unix() ? "localhost" : server.authority()));
     all.put("User-Agent", List.of("consul-kv"));
@@ -371,10 +339,11 @@ final class Exchange {
     if (!secret.isEmpty()) {
       all.put("X-Consul-Token", List.of(secret));
     }
-    if (!target.userInfo().isEmpty()) {
-      all.put("Authorization", List.of(UserInfo.basicAuthorization(target.userInfo())));
-    } else if (!config.basicAuth().isEmpty()) {
-      all.put("Authorization", List.of("Basic " + base64(config.basicAuth())));
+    if (!client.target.userInfo().isEmpty()) {
+      all.put("Authorization", List.of(UserInfo.basicAuthorization(client.target.userInfo())));
+    } else if (!client.config.basicAuth().isEmpty()) {
+      byte[] password = client.config.basicAuth().getBytes(StandardCharsets.UTF_8);
+      all.put("Authorization", List.of("Basic " + Base64.getEncoder().encodeToString(password)));
     }
   }
 
@@ -385,16 +354,6 @@ final class Exchange {
     int length = source.read(part);
     while (length >= 0 && connection.send(part, length)) {
       length = source.read(part);
-    }
-  }
-
-  private static String base64(String text) {
-    return java.util.Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static void close(@Nullable Connection connection) {
-    if (connection != null) {
-      connection.close();
     }
   }
 }

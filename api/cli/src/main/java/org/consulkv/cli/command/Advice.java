@@ -10,7 +10,6 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.NetworkFault;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Says why a request failed and what to do next, for all commands.
@@ -59,13 +58,13 @@ public final class Advice {
       Client client,
       Options options,
       Terminal terminal,
-      Function<RequestFailure, List<String>> nextSteps) {
+      Function<ClientError, List<String>> nextSteps) {
     var advice = new Advice(client, options);
     client.usage().waitOutRefusals(terminal.err());
     client
         .usage()
         .onFailure(
-            failure -> terminal.hintAfter(failure.message(), () -> advice.on(failure, nextSteps)));
+            failure -> terminal.hintAfter(failure.text(), () -> advice.on(failure, nextSteps)));
     client
         .usage()
         .onBelowThreshold(() ->
@@ -87,14 +86,14 @@ public final class Advice {
   }
 
   private List<String> on(
-      RequestFailure failure, Function<RequestFailure, List<String>> nextSteps) {
-    String port = failure.address().substring(failure.address().lastIndexOf(':') + 1);
-    if (failure.address().matches("[1-9][0-9]{1,4}:(80|443)")) {
+      ClientError failure, Function<ClientError, List<String>> nextSteps) {
+    String port = client.address().substring(client.address().lastIndexOf(':') + 1);
+    if (client.address().matches("[1-9][0-9]{1,4}:(80|443)")) {
       return List.of(
           "A number alone is read as a host. Use HOST:PORT, such as 127.0.0.1:8500, in "
               + options.address()
               + ".");
-    } else if (failure.status() == RequestFailure.NO_RESPONSE && OTHER_PORTS.containsKey(port)) {
+    } else if (failure.status() == ClientError.NO_RESPONSE && OTHER_PORTS.containsKey(port)) {
       return List.of(
           "By default, port "
               + port
@@ -102,7 +101,7 @@ public final class Advice {
               + OTHER_PORTS.get(port)
               + ", and not for commands.",
           "The HTTP API has port 8500 by default. Set that in " + options.address() + ".");
-    } else if (failure.status() == RequestFailure.NO_RESPONSE) {
+    } else if (failure.status() == ClientError.NO_RESPONSE) {
       return onNoResponse(failure);
     } else if (failure.status() == 403) {
       return onDenial(failure);
@@ -147,20 +146,20 @@ public final class Advice {
     };
   }
 
-  private List<String> onNoResponse(RequestFailure failure) {
+  private List<String> onNoResponse(ClientError failure) {
     NetworkFault fault = failure.fault();
     if (fault == NetworkFault.PROXY) {
       return List.of("The proxy did not connect. Check HTTP_PROXY, HTTPS_PROXY and NO_PROXY.");
     } else if (fault == NetworkFault.PERMISSION_DENIED) {
       return List.of(
-          "This user may not connect to " + failure.address() + ". Check its owner and mode.");
-    } else if (fault == NetworkFault.UNREACHABLE && failure.address().endsWith(":80")) {
+          "This user may not connect to " + client.address() + ". Check its owner and mode.");
+    } else if (fault == NetworkFault.UNREACHABLE && client.address().endsWith(":80")) {
       return List.of(
-          "No agent answers at " + failure.address() + ".",
+          "No agent answers at " + client.address() + ".",
           "If the address has no port, add one. The HTTP API has port 8500 by default.");
     } else if (fault == NetworkFault.UNREACHABLE) {
       return List.of(
-          "No agent answers at " + failure.address() + ".",
+          "No agent answers at " + client.address() + ".",
           "Start one (\"consul agent -dev\" for a trial), or set its address with "
               + options.address()
               + ".");
@@ -182,14 +181,14 @@ public final class Advice {
     } else if (says(failure, "unrecognized SSL message", "plaintext connection")) {
       return List.of(
           "The agent does not speak TLS at this address.",
-          "Use its HTTPS port, or http://" + failure.address() + " without CONSUL_HTTP_SSL.");
+          "Use its HTTPS port, or http://" + client.address() + " without CONSUL_HTTP_SSL.");
     }
     return List.of(
         "No valid response came from "
-            + failure.address()
+            + client.address()
             + ". Check that it is the HTTP API of a running agent (port 8500 by default), and not"
             + " its port for Raft or gossip.",
-        failure.tls()
+        client.usesTls()
             ? "Check "
                 + tlsOption("ca-file")
                 + "; an agent that verifies clients also needs "
@@ -200,7 +199,7 @@ public final class Advice {
             : "It may expect TLS. " + useTls(failure));
   }
 
-  private List<String> onDenial(RequestFailure failure) {
+  private List<String> onDenial(ClientError failure) {
     if (failure.path().equals("/v1/acl/login") || failure.path().startsWith("/v1/acl/oidc/")) {
       return List.of(
           "A login needs an auth method that accepts the identity, and a binding rule that matches"
@@ -237,9 +236,9 @@ public final class Advice {
     return "Pass " + (client.hasToken() ? "another" : "a") + " token with " + options.token() + ".";
   }
 
-  private String useTls(RequestFailure failure) {
+  private String useTls(ClientError failure) {
     return "Use https://"
-        + failure.address()
+        + client.address()
         + " in "
         + options.address()
         + ", and pass the agent's CA certificate with "
@@ -267,7 +266,7 @@ public final class Advice {
   }
 
   /// Only for texts of the JDK.
-  private static boolean says(RequestFailure failure, String... phrases) {
+  private static boolean says(ClientError failure, String... phrases) {
     return Stream.of(phrases).anyMatch(failure.reason()::contains);
   }
 }

@@ -7,7 +7,6 @@ import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.RequestFailure;
 
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {
@@ -67,7 +66,7 @@ public abstract class ClientCommand extends Command {
     return status;
   }
 
-  private List<String> onRejection(RequestFailure failed, Client client) {
+  private List<String> onRejection(ClientError failed, Client client) {
     Flag filter = flags.find("filter");
     if (failed.isInvalid() && filter != null && !filter.text().isEmpty()) {
       return List.of(
@@ -81,7 +80,7 @@ public abstract class ClientCommand extends Command {
   /// the kind of the failure and from what the command has sent, never from the agent's text.
   ///
   /// @param lookups can be used to find the cause
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return List.of();
   }
 

@@ -14,7 +14,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul keyring`.
@@ -139,7 +139,7 @@ public final class Keyring extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     String key = install.text() + use.text() + remove.text();
     GoBase64 decoded = GoBase64.decode(key.getBytes(StandardCharsets.UTF_8));
     boolean isValid =

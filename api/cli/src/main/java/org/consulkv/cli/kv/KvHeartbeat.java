@@ -14,7 +14,7 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.presence.Heartbeats;
 
 /// `consul kv heartbeat`.
@@ -90,7 +90,7 @@ public final class KvHeartbeat extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isNotFound()
         ? List.of("Write the key with \"consul kv put -check-ttl=30s KEY VALUE\" first.")
         : List.of();

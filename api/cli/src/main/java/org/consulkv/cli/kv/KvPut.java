@@ -20,7 +20,7 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 
 /// `consul kv put`.
@@ -258,7 +258,7 @@ public final class KvPut extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.kind() == FailureKind.REFUSED && session.isSet()
         ? List.of(
             "-session needs the ID of a live session. To run a program under a lock, use \"consul"

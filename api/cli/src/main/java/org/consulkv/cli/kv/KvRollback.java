@@ -15,7 +15,7 @@ import org.consulkv.guard.KvCommandLines;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul kv rollback`.
@@ -106,7 +106,7 @@ public final class KvRollback extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return LossFlags.nextSteps(failed, "Roll back fewer keys");
   }
 

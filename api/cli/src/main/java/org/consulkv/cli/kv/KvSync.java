@@ -29,7 +29,7 @@ import org.consulkv.folder.WatchedFiles;
 import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 
 /// `consul kv sync`.
@@ -143,7 +143,7 @@ public final class KvSync extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return LossFlags.nextSteps(failed, "Skip that key with -exclude");
   }
 

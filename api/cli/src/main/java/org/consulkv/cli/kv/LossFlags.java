@@ -5,7 +5,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 
 /// The options without which a sync or a rollback destroys nothing that its caller has not named.
 final class LossFlags {
@@ -35,7 +35,7 @@ final class LossFlags {
   }
 
   /// @param alternative how to leave the locked key alone
-  static List<String> nextSteps(RequestFailure failed, String alternative) {
+  static List<String> nextSteps(ClientError failed, String alternative) {
     return failed.kind() == FailureKind.LOCKED
         ? List.of(alternative + ", or add -break-locks to take the lock from its holder.")
         : List.of();

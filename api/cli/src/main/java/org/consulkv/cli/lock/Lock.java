@@ -14,7 +14,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.Signal;
 import org.consulkv.process.SignalRelay.StopSignals;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.watch.ScriptHandler;
 
 /// `consul lock`.
@@ -152,7 +152,7 @@ public final class Lock extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return agentless.isOn() && failed.isInvalid() && failed.path().equals("/v1/session/create")
         ? List.of("-agentless needs an agent of consul-kv.")
         : List.of();

@@ -9,7 +9,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 
 /// `consul operator raft remove-peer`.
 public final class RaftRemovePeer extends ClientCommand {
@@ -54,7 +54,7 @@ public final class RaftRemovePeer extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isInvalid() ? List.of(SERVER_IDS) : List.of();
   }
 }

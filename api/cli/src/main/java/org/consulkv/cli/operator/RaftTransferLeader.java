@@ -8,7 +8,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 
 /// `consul operator raft transfer-leader`.
 public final class RaftTransferLeader extends ClientCommand {
@@ -41,7 +41,7 @@ public final class RaftTransferLeader extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isInvalid() && id.isSet() ? List.of(RaftRemovePeer.SERVER_IDS) : List.of();
   }
 }

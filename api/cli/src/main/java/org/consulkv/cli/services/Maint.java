@@ -16,7 +16,6 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.RegistrationMode;
 
@@ -204,7 +203,7 @@ public final class Maint extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isNotFound() && failed.path().startsWith("/v1/agent/service/")
         ? List.of(ServicesDeregister.INSTANCE_IDS)
         : List.of();

@@ -11,7 +11,6 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.RegistrationMode;
 
@@ -79,7 +78,7 @@ public final class ServicesDeregister extends OneAgentCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return failed.isNotFound() ? List.of(INSTANCE_IDS) : List.of();
   }
 }

@@ -11,7 +11,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul config list`.
@@ -49,7 +49,7 @@ public final class ConfigList extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return EntryFlags.hintsOnKind(kind.text(), failed.kind());
   }
 }

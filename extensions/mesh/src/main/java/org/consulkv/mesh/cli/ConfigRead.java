@@ -8,7 +8,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul config read`.
@@ -44,7 +43,7 @@ public final class ConfigRead extends ClientCommand {
   }
 
   @Override
-  protected List<String> nextSteps(RequestFailure failed, Client lookups) {
+  protected List<String> nextSteps(ClientError failed, Client lookups) {
     return EntryFlags.hintsOnKind(entry.kind().text(), failed.kind());
   }
 }

@@ -7,8 +7,12 @@ import org.jspecify.annotations.Nullable;
 /// A request that failed or was answered with an unexpected status. The message names the request
 /// and the reason.
 public final class ClientError extends RuntimeException {
+  /// The status of a request whose connection has failed or timed out.
+  public static final int NO_RESPONSE = 0;
+
   private static final int OTHER_FAILURE = -1;
 
+  private final String path;
   private final String reason;
   private final Duration retryAfter;
   private final int status;
@@ -24,29 +28,26 @@ public final class ClientError extends RuntimeException {
     this(message, OTHER_FAILURE);
   }
 
-  /// @param status that of the response, or [RequestFailure#NO_RESPONSE]
+  /// @param status that of the response, or [#NO_RESPONSE]
   public ClientError(String message, int status) {
     this(
         message,
+        "",
         status,
-        status == RequestFailure.NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER,
+        status == NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER,
         NetworkFault.OTHER,
-        message,
-        Duration.ZERO);
+        message);
   }
 
+  /// @param path see [#path]
   public ClientError(
-      String message,
-      int status,
-      FailureKind kind,
-      NetworkFault fault,
-      String reason,
-      Duration retryAfter) {
-    this(message, status, kind, fault, reason, retryAfter, "", "", null);
+      String message, String path, int status, FailureKind kind, NetworkFault fault, String reason) {
+    this(message, path, status, kind, fault, reason, Duration.ZERO, "", "", null);
   }
 
   private ClientError(
       String message,
+      String path,
       int status,
       FailureKind kind,
       NetworkFault fault,
@@ -56,6 +57,7 @@ public final class ClientError extends RuntimeException {
       String effect,
       @Nullable RuntimeException cause) {
     super(message, cause, false, false);
+    this.path = path;
     this.retryAfter = retryAfter;
     this.reason = reason;
     this.status = status;
@@ -63,6 +65,11 @@ public final class ClientError extends RuntimeException {
     this.fault = fault;
     this.declaredKind = declaredKind;
     this.effect = effect;
+  }
+
+  /// Returns the error for a failure of the network.
+  public static ClientError ofNetwork(String message, String path, NetworkFault fault, String reason) {
+    return new ClientError(message, path, NO_RESPONSE, FailureKind.NO_RESPONSE, fault, reason);
   }
 
   /// Classifies an error response.
@@ -74,6 +81,7 @@ public final class ClientError extends RuntimeException {
     String kind = header.apply(FailureKind.HEADER);
     return new ClientError(
         "Unexpected response code: " + status + " (" + body + ")",
+        path,
         status,
         kind.isEmpty()
             ? ErrorsWithoutKind.kind(status, body.strip())
@@ -89,12 +97,27 @@ public final class ClientError extends RuntimeException {
   /// Returns the same error, with that of the transport as its cause.
   public ClientError causedBy(RuntimeException failure) {
     return new ClientError(
-        text(), status, kind, fault, reason, retryAfter, declaredKind, effect, failure);
+        text(), path, status, kind, fault, reason, retryAfter, declaredKind, effect, failure);
   }
 
   /// The body of the response or the error of the network, without the request. Only for display.
   public String reason() {
     return reason;
+  }
+
+  /// That of the request, starting with `/v1`; empty if it is unknown.
+  public String path() {
+    return path;
+  }
+
+  /// Whether the request is malformed, or does not fit the state. Consul uses both 400 and 500.
+  public boolean isInvalid() {
+    return kind == FailureKind.BAD_REQUEST || kind == FailureKind.REFUSED;
+  }
+
+  /// Whether the path, or what it names, does not exist.
+  public boolean isNotFound() {
+    return kind == FailureKind.NOT_FOUND || status == 404;
   }
 
   public NetworkFault fault() {
@@ -125,7 +148,7 @@ public final class ClientError extends RuntimeException {
   /// appear.
   public boolean isTransient() {
     return kind == FailureKind.UNVERIFIED_TOKEN
-        || status == RequestFailure.NO_RESPONSE
+        || status == NO_RESPONSE
         || (status >= 500 && !isRefusal() && !isMistake());
   }
 
@@ -147,7 +170,7 @@ public final class ClientError extends RuntimeException {
   public boolean isFaultOfAgent() {
     return status > 0
         ? status >= 500 && !isRefusal() && !isRefusedEverywhere()
-        : status == RequestFailure.NO_RESPONSE || fault.isTls() || kind == FailureKind.EXCLUDED;
+        : status == NO_RESPONSE || fault.isTls() || kind == FailureKind.EXCLUDED;
   }
 
   /// Whether the limit of connections from one address has refused the request.

@@ -143,13 +143,8 @@ public final class Response implements AutoCloseable {
   /// Returns the error for a body that could not be read.
   public static ClientError readError(IOException e) {
     String reason = e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage());
-    return new ClientError(
-        reason,
-        RequestFailure.NO_RESPONSE,
-        FailureKind.NO_RESPONSE,
-        NetworkFault.isClosed(e) ? NetworkFault.CLOSED : NetworkFault.OTHER,
-        reason,
-        Duration.ZERO);
+    NetworkFault fault = NetworkFault.isClosed(e) ? NetworkFault.CLOSED : NetworkFault.OTHER;
+    return ClientError.ofNetwork(reason, "", fault, reason);
   }
 
   /// Reads the next element of the JSON array in the body, which may be larger than the memory.

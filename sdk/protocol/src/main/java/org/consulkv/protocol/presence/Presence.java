@@ -8,7 +8,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +138,7 @@ public final class Presence {
         }
       } finally {
         // If the transport has no connection for it, the next heartbeat tries again.
-        boolean wasSent = error == null || error.status() >= RequestFailure.NO_RESPONSE;
+        boolean wasSent = error == null || error.status() >= ClientError.NO_RESPONSE;
         boolean wasOpen = ended(this, wasSent ? error : null);
         answered.complete(true);
         if (wasOpen && wasSent && !unsupported) {
@@ -166,7 +165,7 @@ public final class Presence {
       }
       return clock.since(sentNanos).compareTo(SETTLE) < 0
           ? new ClientError(
-              "the presence request ended at once: " + reason, RequestFailure.NO_RESPONSE)
+              "the presence request ended at once: " + reason, ClientError.NO_RESPONSE)
           : null;
     }
 

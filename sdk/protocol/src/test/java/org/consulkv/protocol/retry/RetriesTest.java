@@ -24,7 +24,7 @@ class RetriesTest {
   private final ClientError noLeader = response(500, "no-leader", "none", "");
   private final ClientError timeout = new ClientError("timed out", 0);
   private final ClientError unreachable =
-      new ClientError("", 0, FailureKind.NO_RESPONSE, NetworkFault.UNREACHABLE, "", Duration.ZERO);
+      ClientError.ofNetwork("", "", NetworkFault.UNREACHABLE, "");
 
   private long nanos;
   private long budgetNanos;

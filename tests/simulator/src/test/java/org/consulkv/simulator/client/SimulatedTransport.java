@@ -18,7 +18,6 @@ import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.RequestFailure;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.simulator.cluster.Node;
@@ -56,7 +55,7 @@ public record SimulatedTransport(
     BlockingQuery query = request.blocking();
     Reply reply = call.await(query == null ? timeout : timeout.plus(query.longest()));
     if (reply.status() <= 0) {
-      throw new ClientError(reply.toString(), RequestFailure.NO_RESPONSE);
+      throw new ClientError(reply.toString(), ClientError.NO_RESPONSE);
     }
     var lines = reply.headerLines().lines().toList();
     if (reply.isOk()
