@@ -7,7 +7,6 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -43,7 +42,6 @@ import org.consulkv.protocol.http.RetryBudget;
 /// Threading: thread-safe.
 final class Agents implements AutoCloseable {
   static final byte[] NO_BODY = {};
-  static final String NDJSON = "application/x-ndjson";
 
   /// Every agent refuses a `GET` of this path at once, without asking a server.
   private static final String PROBE = "/v1/kv-renew/probe";
@@ -374,7 +372,15 @@ final class Agents implements AutoCloseable {
   }
 
   /// Repeats a request that was denied while its token was being replaced. It had no effect.
-  private Response sendOn(Lease lease, String address, String method, String target, byte[] body, Duration limit, long startNanos, boolean isRevocable) {
+  private Response sendOn(
+      Lease lease,
+      String address,
+      String method,
+      String target,
+      byte[] body,
+      Duration limit,
+      long startNanos,
+      boolean isRevocable) {
     HttpRequest request;
     Response response;
     do {
@@ -382,7 +388,10 @@ final class Agents implements AutoCloseable {
           request(address, target, rest(limit, startNanos))
               .method(method, BodyPublishers.ofByteArray(body))
               .build();
-      response = new Response(address, exchange(lease, request, BodyHandlers.ofByteArray(), limit, startNanos, isRevocable));
+      response =
+          new Response(
+              address,
+              exchange(lease, request, BodyHandlers.ofByteArray(), limit, startNanos, isRevocable));
     } while (response.status() == 403 && credentials.hasNewerTokenThan(request));
     if (response.status() >= 500
         || (response.status() == 429

@@ -2,7 +2,6 @@ package org.consulkv.client;
 
 import java.net.http.HttpHeaders;
 import java.security.cert.CertificateException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.consulkv.protocol.http.ClientError;

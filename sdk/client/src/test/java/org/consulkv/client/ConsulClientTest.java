@@ -221,7 +221,7 @@ class ConsulClientTest {
       impatient.services().register(ServiceInstance.of("web", "", 80), options);
       assertThat(errors.take()).hasMessageContaining("timed out");
       HttpExchange presence = held.take();
-      presence.getResponseHeaders().add("Content-Type", Agents.NDJSON);
+      presence.getResponseHeaders().add("Content-Type", "application/x-ndjson");
       presence.sendResponseHeaders(200, 0);
       presence.getResponseBody().write(new byte[16 << 20]); // fails if the client has closed
       assertThat(requests).filteredOn(request -> request.endsWith("?presence=")).hasSize(1);

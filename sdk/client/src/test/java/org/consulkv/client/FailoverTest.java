@@ -301,7 +301,7 @@ class FailoverTest {
   }
 
   private static void acceptPresence(HttpExchange exchange) throws IOException {
-    exchange.getResponseHeaders().add("Content-Type", Agents.NDJSON);
+    exchange.getResponseHeaders().add("Content-Type", "application/x-ndjson");
     exchange.sendResponseHeaders(200, 0);
     exchange.getResponseBody().flush();
   }

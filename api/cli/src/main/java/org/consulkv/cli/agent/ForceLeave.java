@@ -8,9 +8,9 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.ClientError;
 
 /// `consul force-leave`.
 public final class ForceLeave extends ClientCommand {

@@ -15,9 +15,9 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 
 /// `consul monitor`.

@@ -76,6 +76,11 @@ record AgentAddress(
     return new HostPort(host, port);
   }
 
+  /// `host:port`, or the path of a unix socket.
+  String peer() {
+    return unix ? host : hostPort().toString();
+  }
+
   /// Whether credentials for this address may go to the other one.
   boolean isSameHost(AgentAddress other) {
     return unix == other.unix && Ascii.same(host, other.host);

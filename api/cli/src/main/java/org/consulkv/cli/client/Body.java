@@ -9,29 +9,18 @@ import java.io.InputStream;
 ///
 /// Threading: confined to one thread.
 final class Body extends InputStream {
-  private static final long UNTIL_END = Long.MAX_VALUE;
+  static final long UNTIL_END = Long.MAX_VALUE;
 
   private final LineReader in;
   private final boolean chunked;
   private long left;
   private boolean firstChunk = true;
 
-  private Body(LineReader in, boolean chunked, long left) {
+  /// @param left the length, or [#UNTIL_END]; 0 for chunks
+  Body(LineReader in, boolean chunked, long left) {
     this.in = in;
     this.chunked = chunked;
     this.left = left;
-  }
-
-  static Body sized(LineReader in, long length) {
-    return new Body(in, false, length);
-  }
-
-  static Body chunked(LineReader in) {
-    return new Body(in, true, 0);
-  }
-
-  static Body untilEnd(LineReader in) {
-    return new Body(in, false, UNTIL_END);
   }
 
   @Override

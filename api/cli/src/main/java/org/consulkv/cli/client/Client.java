@@ -87,7 +87,7 @@ public final class Client implements Transport {
 
   /// The server as `host:port` or the path of a socket, without a password.
   public String address() {
-    return target.unix() ? target.host() : target.hostPort().toString();
+    return target.peer();
   }
 
   public boolean usesTls() {
@@ -156,7 +156,7 @@ public final class Client implements Transport {
 
   @Override
   public void recordBelowThreshold() {
-    usage.reportBelowThreshold();
+    usage.thresholdListener.run();
   }
 
   /// Returns a client whose requests below `/v1/agent/` are refused by any agent but the intended.
@@ -227,14 +227,9 @@ public final class Client implements Transport {
       failureListener = listener;
     }
 
-    /// Sets the listener that learns of each call of [#reportBelowThreshold].
+    /// Sets the listener that learns of each result for which failing checks were ignored.
     public void onBelowThreshold(Runnable listener) {
       thresholdListener = listener;
-    }
-
-    /// Reports a result for which failing checks were ignored.
-    public void reportBelowThreshold() {
-      thresholdListener.run();
     }
 
     void addWrite() {
@@ -247,7 +242,7 @@ public final class Client implements Transport {
         filtered = true;
       }
       if (response.header("X-Consul-Below-Threshold").equals("true")) {
-        reportBelowThreshold();
+        thresholdListener.run();
       }
     }
 

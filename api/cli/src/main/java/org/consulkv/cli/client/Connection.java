@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// [#send] has a timeout.
 ///
 /// Threading: confined to one thread, except [#close].
-final class Connection implements Response.Source {
+final class Connection extends InputStream implements Response.Source {
   private static final int CONNECT_MILLIS = 30_000;
   private static final int PROBE_SECONDS = 5;
   private static final int PROBES = 3;
@@ -50,6 +50,9 @@ final class Connection implements Response.Source {
 
   /// The connection below TLS, if this one has no timeout.
   private @Nullable Connection plain;
+
+  /// Null if this connection has no timeout.
+  private @Nullable RequestDeadline requestDeadline;
 
   private boolean probing;
 
@@ -82,7 +85,6 @@ final class Connection implements Response.Source {
     if (timeout == null) {
       Connection connection = plain.negotiate(target, serverName, proxy, tls);
       connection.plain = plain;
-      connection.tcpSocket = plain.tcpSocket;
       if (plain.socket instanceof Socket tcp) {
         tcp.setSoTimeout(PROBE_SECONDS * 1000);
       }
@@ -91,8 +93,8 @@ final class Connection implements Response.Source {
     var deadline = new RequestDeadline(timeout);
     deadline.start(plain);
     try {
-      Connection connection = deadline.wrap(plain.negotiate(target, serverName, proxy, tls));
-      connection.tcpSocket = plain.tcpSocket;
+      Connection connection = plain.negotiate(target, serverName, proxy, tls);
+      connection.requestDeadline = deadline;
       return connection;
     } catch (IOException e) {
       deadline.cancel();
@@ -101,9 +103,7 @@ final class Connection implements Response.Source {
   }
 
   private static Connection of(Socket socket) throws IOException {
-    var connection = new Connection(socket, socket.getInputStream(), socket.getOutputStream());
-    connection.tcpSocket = socket;
-    return connection;
+    return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
   }
 
   @Nullable Socket tcpSocket() {
@@ -130,7 +130,9 @@ final class Connection implements Response.Source {
       }
       top = tls != null && target.tls() ? tls.open(top, serverName, target.port()) : top;
       tcp.setSoTimeout(0);
-      return of(top);
+      Connection connection = of(top);
+      connection.tcpSocket = tcp;
+      return connection;
     } catch (IOException e) {
       tcp.close();
       throw e;
@@ -190,12 +192,19 @@ final class Connection implements Response.Source {
     }
   }
 
-  int read(byte[] into, int offset, int length) throws IOException {
+  @Override
+  public int read() throws IOException {
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
     try {
       return in.read(into, offset, length);
     } catch (IOException e) {
       if (probing || !(e instanceof SocketTimeoutException)) {
-        throw e;
+        throw explain(e);
       }
       setReadTimeout(Duration.ZERO);
       return in.read(into, offset, length);
@@ -224,12 +233,16 @@ final class Connection implements Response.Source {
     }
   }
 
-  InputStream in() {
-    return in;
+  void write(byte[] bytes) throws IOException {
+    try {
+      out.write(bytes);
+    } catch (IOException e) {
+      throw explain(e);
+    }
   }
 
-  OutputStream out() {
-    return out;
+  private IOException explain(IOException error) {
+    return requestDeadline == null ? error : requestDeadline.explain(error);
   }
 
   @Override
@@ -238,6 +251,9 @@ final class Connection implements Response.Source {
       socket.close();
     } catch (Exception e) {
       // The response has been read or is no longer needed.
+    }
+    if (requestDeadline != null) {
+      requestDeadline.cancel();
     }
   }
 

@@ -18,7 +18,6 @@ import org.consulkv.base.http.UserInfo;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -124,8 +123,11 @@ final class Exchange {
   private boolean mayRepeat(int status, Redirect from, Redirect to) {
     // Other bodies have tokens, gossip keys, private keys, or the passwords of checks.
     boolean isData = request.path().matches("/v1/(kv|txn|session|event)(/.*)?");
-    boolean mayHoldSecret = request.path().startsWith("/v1/acl/") || (request.body() != null && !isData);
-    if (client.isForAgent && (request.upload() != null || (mayHoldSecret && !client.target.isSameHost(to.server())))) {
+    boolean mayHoldSecret =
+        request.path().startsWith("/v1/acl/") || (request.body() != null && !isData);
+    if (client.isForAgent
+        && (request.upload() != null
+            || (mayHoldSecret && !client.target.isSameHost(to.server())))) {
       return false;
     }
     return request.method().equals("GET")
@@ -175,7 +177,9 @@ final class Exchange {
     String type = Ascii.lower(response.header("Content-Type"));
     if (type.contains("html")) {
       return null;
-    } else if (request.method().equals("GET") || response.status() == 404 || type.contains("json")) {
+    } else if (request.method().equals("GET")
+        || response.status() == 404
+        || type.contains("json")) {
       return response;
     }
     try {
@@ -225,7 +229,9 @@ final class Exchange {
               server,
               named ? client.config.tlsServerName() : server.host(),
               proxy,
-              client.timeout == null || blocking == null ? client.timeout : client.timeout.plus(blocking.longest()));
+              client.timeout == null || blocking == null
+                  ? client.timeout
+                  : client.timeout.plus(blocking.longest()));
       if (client.isForAgent && request.path().startsWith("/v1/agent/")) {
         describeWay(connection.tcpSocket(), server, proxy != null);
       }
@@ -237,7 +243,8 @@ final class Exchange {
       }
       NetError error = NetError.of(e, server);
       String message = describe() + ": " + error.text();
-      throw client.failed(ClientError.ofNetwork(message, request.path(), error.fault(), error.text()));
+      throw client.failed(
+          ClientError.ofNetwork(message, request.path(), error.fault(), error.text()));
     }
   }
 
@@ -306,10 +313,10 @@ final class Exchange {
       byte[] both = new byte[headBytes.length + body.length];
       System.arraycopy(headBytes, 0, both, 0, headBytes.length);
       System.arraycopy(body, 0, both, headBytes.length, body.length);
-      connection.out().write(both);
+      connection.write(both);
       return;
     }
-    connection.out().write(headBytes);
+    connection.write(headBytes);
     if (stream != null) {
       writeBody(stream.bytes().get(), connection);
     } else if (body != null) {

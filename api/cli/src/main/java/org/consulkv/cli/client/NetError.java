@@ -27,7 +27,7 @@ record NetError(NetworkFault fault, String text) {
     if (error instanceof EOFException) {
       return new NetError(NetworkFault.CLOSED, "EOF");
     }
-    String peer = (target.unix() ? "unix " : "tcp ") + addressOf(target);
+    String peer = (target.unix() ? "unix " : "tcp ") + target.peer();
     if (error instanceof SocketTimeoutException) {
       return new NetError(NetworkFault.UNREACHABLE, "dial " + peer + ": i/o timeout");
     }
@@ -62,14 +62,6 @@ record NetError(NetworkFault fault, String text) {
       case WRONG_NAME -> NetworkFault.CERTIFICATE_NAME;
       case UNTRUSTED -> NetworkFault.CERTIFICATE_UNTRUSTED;
     };
-  }
-
-  private static String addressOf(AgentAddress target) {
-    if (target.unix()) {
-      return target.host();
-    }
-    boolean six = target.host().indexOf(':') >= 0;
-    return (six ? "[" + target.host() + "]" : target.host()) + ":" + target.port();
   }
 
   private static String reason(String message) {

@@ -1,7 +1,5 @@
 package org.consulkv.cli.client;
 
-import java.io.FilterInputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -50,39 +48,5 @@ final class RequestDeadline {
     return expired
         ? new IOException("timed out after " + GoDuration.format(timeout), error)
         : error;
-  }
-
-  /// Returns a connection whose reads and writes report the timeout. Closing it cancels the
-  /// timeout.
-  Connection wrap(Connection connection) {
-    var in =
-        new FilterInputStream(connection.in()) {
-          @Override
-          public int read(byte[] buffer, int offset, int length) throws IOException {
-            try {
-              return super.read(buffer, offset, length);
-            } catch (IOException e) {
-              throw explain(e);
-            }
-          }
-        };
-    var out =
-        new FilterOutputStream(connection.out()) {
-          @Override
-          public void write(byte[] buffer, int offset, int length) throws IOException {
-            try {
-              connection.out().write(buffer, offset, length);
-            } catch (IOException e) {
-              throw explain(e);
-            }
-          }
-        };
-    return new Connection(
-        () -> {
-          connection.close();
-          cancel();
-        },
-        in,
-        out);
   }
 }

@@ -45,13 +45,13 @@ final class ResponseReader {
   private static InputStream body(int status, List<String> headers, LineReader in)
       throws IOException {
     if (Response.header(headers, "Transfer-Encoding").equals("chunked")) {
-      return Body.chunked(in);
+      return new Body(in, true, 0);
     }
     String length = Response.header(headers, "Content-Length");
     if (!length.isEmpty()) {
-      return Body.sized(in, contentLength(length));
+      return new Body(in, false, contentLength(length));
     }
-    return status == 204 || status == 304 ? Body.sized(in, 0) : Body.untilEnd(in);
+    return new Body(in, false, status == 204 || status == 304 ? 0 : Body.UNTIL_END);
   }
 
   private static long contentLength(String header) throws IOException {

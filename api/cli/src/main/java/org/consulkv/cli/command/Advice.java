@@ -85,8 +85,7 @@ public final class Advice {
         new Advice(client, options).passToken());
   }
 
-  private List<String> on(
-      ClientError failure, Function<ClientError, List<String>> nextSteps) {
+  private List<String> on(ClientError failure, Function<ClientError, List<String>> nextSteps) {
     String port = client.address().substring(client.address().lastIndexOf(':') + 1);
     if (client.address().matches("[1-9][0-9]{1,4}:(80|443)")) {
       return List.of(
@@ -114,7 +113,7 @@ public final class Advice {
               + " on the agents.");
     }
     return switch (failure.kind()) {
-      case TLS_REQUIRED -> List.of("The agent expects TLS at this address.", useTls(failure));
+      case TLS_REQUIRED -> List.of("The agent expects TLS at this address.", useTls());
       case MISDIRECTED ->
           List.of(
               "Name the agent with -node=NAME, as \"consul members\" lists it, or give its own"
@@ -196,7 +195,7 @@ public final class Advice {
                 + " and "
                 + tlsOption("client-key")
                 + "."
-            : "It may expect TLS. " + useTls(failure));
+            : "It may expect TLS. " + useTls());
   }
 
   private List<String> onDenial(ClientError failure) {
@@ -236,7 +235,7 @@ public final class Advice {
     return "Pass " + (client.hasToken() ? "another" : "a") + " token with " + options.token() + ".";
   }
 
-  private String useTls(ClientError failure) {
+  private String useTls() {
     return "Use https://"
         + client.address()
         + " in "

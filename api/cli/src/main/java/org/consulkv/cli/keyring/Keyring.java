@@ -13,8 +13,8 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul keyring`.

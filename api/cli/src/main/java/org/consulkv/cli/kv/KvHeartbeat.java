@@ -12,9 +12,9 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.presence.Heartbeats;
 
 /// `consul kv heartbeat`.

@@ -18,9 +18,9 @@ import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 
 /// `consul kv put`.

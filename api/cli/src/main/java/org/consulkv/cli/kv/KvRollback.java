@@ -13,9 +13,9 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.guard.KvCommandLines;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul kv rollback`.

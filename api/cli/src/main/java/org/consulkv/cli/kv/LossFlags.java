@@ -4,8 +4,8 @@ import java.util.List;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.process.CommandError;
-import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
 
 /// The options without which a sync or a rollback destroys nothing that its caller has not named.
 final class LossFlags {

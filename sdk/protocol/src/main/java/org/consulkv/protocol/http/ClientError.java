@@ -41,7 +41,12 @@ public final class ClientError extends RuntimeException {
 
   /// @param path see [#path]
   public ClientError(
-      String message, String path, int status, FailureKind kind, NetworkFault fault, String reason) {
+      String message,
+      String path,
+      int status,
+      FailureKind kind,
+      NetworkFault fault,
+      String reason) {
     this(message, path, status, kind, fault, reason, Duration.ZERO, "", "", null);
   }
 
@@ -68,7 +73,8 @@ public final class ClientError extends RuntimeException {
   }
 
   /// Returns the error for a failure of the network.
-  public static ClientError ofNetwork(String message, String path, NetworkFault fault, String reason) {
+  public static ClientError ofNetwork(
+      String message, String path, NetworkFault fault, String reason) {
     return new ClientError(message, path, NO_RESPONSE, FailureKind.NO_RESPONSE, fault, reason);
   }
 
