@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.consulkv.client.ConsulClient;
+import org.consulkv.protocol.http.Transport;
 import org.consulkv.spring.ConsulInstances;
 
 /// One version of Spring Boot with either the starter or Spring Cloud Consul, in a class loader of
@@ -55,6 +56,7 @@ final class Stack {
     if (isStarter) {
       classPath.add(locationOf(ConsulInstances.class));
       classPath.add(locationOf(ConsulClient.class));
+      classPath.add(locationOf(Transport.class));
     }
     String jars = Files.readString(Path.of("boot" + boot, "target", "classpath")).strip();
     for (String jar : jars.split(File.pathSeparator, -1)) {
