@@ -33,6 +33,9 @@ public final class FolderWatch {
   /// The name of the key with which a writer makes readers skip their waves.
   public static final String URGENT = ".now";
 
+  /// The name of the key whose value is a refused version that the canary shall try again.
+  public static final String RETRY_KEY = "..retry";
+
   /// Bounds how long a cluster with lower indexes, which has replaced the former one, is unnoticed.
   private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -44,7 +47,9 @@ public final class FolderWatch {
   ///
   /// @param files the values by the names of the keys without the prefix; never empty
   /// @param isUrgent whether the last write has changed the key [#URGENT]
-  public record Keys(Revision revision, Map<String, byte[]> files, boolean isUrgent) {}
+  /// @param retry the value and index of the key [#RETRY_KEY], or [Revision#NONE]
+  public record Keys(
+      Revision revision, Map<String, byte[]> files, boolean isUrgent, Revision retry) {}
 
   private final Transport client;
   private final String prefix;
@@ -134,6 +139,7 @@ public final class FolderWatch {
     isReadable = true;
     long index = Response.parseIndex(keys.index());
     var files = new TreeMap<>(keys.values());
+    byte[] retried = files.remove(RETRY_KEY);
     files.keySet().removeIf(name -> name.equals(URGENT) || exclusions.contains(name));
     if (files.isEmpty()) {
       throw new CommandError(
@@ -149,7 +155,12 @@ public final class FolderWatch {
       last = new Revision(version, index);
       modifyIndexes = keys.modifyIndexes();
     }
-    return new Keys(last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index());
+    Revision retry =
+        retried == null
+            ? Revision.NONE
+            : new Revision(
+                new String(retried, UTF_8).strip(), modifyIndexes.getOrDefault(RETRY_KEY, 0L));
+    return new Keys(last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index(), retry);
   }
 
   private static String version(SortedMap<String, byte[]> files) {

@@ -2,8 +2,12 @@ package org.consulkv.rollout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
@@ -27,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// @param wave that in which it has loaded it, or [Waves#NONE]
 /// @param refusal the last one since it has loaded something
 /// @param stop why it does not load the newest revision, although that is not refused here
+/// @param proven its last proven files; null for readers of 2.2 and the Spring starter
+/// @param alsoRefused its earlier refusals, and those that it has adopted from its peers
+/// @param fault a local problem that keeps it from loading and is no refusal; empty without one
+/// @param cluster the cluster and restore to which its indexes belong; empty if that is unknown
 public record Publication(
     String prefix,
     List<String> otherPrefixes,
@@ -35,23 +43,36 @@ public record Publication(
     Revision loaded,
     int wave,
     @Nullable Refusal refusal,
-    @Nullable Stop stop) {
+    @Nullable Stop stop,
+    @Nullable Revision proven,
+    List<Revision> alsoRefused,
+    String fault,
+    String cluster) {
 
   private static final int MAX_REASON_LENGTH = 600;
+  private static final int MAX_ALSO_REFUSED = 8;
 
   /// A revision that this instance has tried and does not run.
   public record Refusal(Revision revision, int wave, String reason) {}
 
   /// The end of a rollout before the wave of this instance.
   ///
+  /// @param version that of the revision; empty from a reader of 2.2
   /// @param index that of the revision
   /// @param isFailure false if an earlier instance has merely disappeared
-  public record Stop(long index, String reason, boolean isFailure) {}
+  public record Stop(String version, long index, String reason, boolean isFailure) {
+
+    /// A stop that names no version.
+    public Stop(long index, String reason, boolean isFailure) {
+      this("", index, reason, isFailure);
+    }
+  }
 
   /// Returns the first publication of an instance that reads one folder.
   public static Publication of(
       String prefix, String process, boolean takesTurns, Revision loaded, int wave) {
-    return new Publication(prefix, List.of(), process, takesTurns, loaded, wave, null, null);
+    return new Publication(
+        prefix, List.of(), process, takesTurns, loaded, wave, null, null, null, List.of(), "", "");
   }
 
   /// All prefixes of which it reads the keys.
@@ -70,26 +91,151 @@ public record Publication(
         : reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_LENGTH)) + "...";
   }
 
-  /// Returns the publication after a new revision was loaded.
+  /// Whether it runs a version that it has not proven. False if it does not publish what it proves.
+  public boolean isOnProbation() {
+    return proven != null && !proven.version().equals(loaded.version());
+  }
+
+  /// All revisions that it knows to be refused, the latest first.
+  public Stream<Revision> refused() {
+    return Stream.concat(Stream.ofNullable(refusal).map(Refusal::revision), alsoRefused.stream());
+  }
+
+  /// Whether it knows a refusal of the version that the retry does not void.
+  ///
+  /// @param retry that of the folder, or [Revision#NONE]
+  public boolean isRefused(String version, Revision retry) {
+    return refused().anyMatch(it -> it.version().equals(version) && !retry.voids(it));
+  }
+
+  /// Returns the publication after a new revision was loaded. Other versions stay refused.
   public Publication loading(Revision revision, int inWave) {
-    return new Publication(
-        prefix, otherPrefixes, process, takesTurns, revision, inWave, null, null);
+    return running(revision, inWave, proven)
+        .withRefusals(null, refused().filter(it -> !it.version().equals(revision.version())))
+        .stopping(null)
+        .faulting("");
   }
 
   /// Returns the publication after a write that has left or restored the files that it runs. The
   /// refusal stays, so that people can see why a change was withdrawn.
   public Publication keeping(Revision revision) {
-    return new Publication(
-        prefix, otherPrefixes, process, takesTurns, revision, Waves.NONE, refusal, null);
+    boolean isProven = proven != null && proven.version().equals(revision.version());
+    return running(revision, Waves.NONE, isProven ? revision : proven).stopping(null);
+  }
+
+  /// @param revision its last proven files; [Revision#NONE] if it has none yet
+  public Publication proving(Revision revision) {
+    return running(loaded, wave, revision);
   }
 
   public Publication refusing(Refusal newer) {
-    return new Publication(prefix, otherPrefixes, process, takesTurns, loaded, wave, newer, null);
+    return withRefusals(newer, refused()).stopping(null);
   }
 
-  public Publication stopping(Stop newer) {
+  /// Adds the refusals of its peers, or of an earlier process, so that they outlive those.
+  ///
+  /// @param revisions with indexes of this publication's cluster
+  public Publication adopting(List<Revision> revisions) {
+    return withRefusals(refusal, Stream.concat(alsoRefused.stream(), revisions.stream()));
+  }
+
+  /// Forgets the refusals that a retry voids, because the next retry replaces that one.
+  public Publication retrying(Revision retry) {
+    return withRefusals(
+        refusal != null && retry.voids(refusal.revision()) ? null : refusal,
+        alsoRefused.stream().filter(it -> !retry.voids(it)));
+  }
+
+  /// @param newer null if it takes part in the rollout again
+  public Publication stopping(@Nullable Stop newer) {
+    return withObstacles(newer, fault);
+  }
+
+  /// @param reason empty if the fault is over
+  public Publication faulting(String reason) {
+    return withObstacles(stop, shortened(reason));
+  }
+
+  /// Returns it as it counts in a cluster: the indexes of another one are 0, and versions stay.
+  ///
+  /// @param current empty if the server does not say, which matches any
+  public Publication inCluster(String current) {
+    if (current.isEmpty() || current.equals(cluster)) {
+      return this;
+    }
+    UnaryOperator<Revision> moved = it -> cluster.isEmpty() ? it : new Revision(it.version(), 0);
     return new Publication(
-        prefix, otherPrefixes, process, takesTurns, loaded, wave, refusal, newer);
+        prefix,
+        otherPrefixes,
+        process,
+        takesTurns,
+        moved.apply(loaded),
+        wave,
+        refusal == null
+            ? null
+            : new Refusal(moved.apply(refusal.revision()), refusal.wave(), refusal.reason()),
+        cluster.isEmpty() ? stop : null,
+        proven == null ? null : moved.apply(proven),
+        alsoRefused.stream().map(moved).toList(),
+        fault,
+        current);
+  }
+
+  private Publication running(Revision revision, int inWave, @Nullable Revision good) {
+    return new Publication(
+        prefix,
+        otherPrefixes,
+        process,
+        takesTurns,
+        revision,
+        inWave,
+        refusal,
+        stop,
+        good,
+        alsoRefused,
+        fault,
+        cluster);
+  }
+
+  private Publication withObstacles(@Nullable Stop newStop, String newFault) {
+    return new Publication(
+        prefix,
+        otherPrefixes,
+        process,
+        takesTurns,
+        loaded,
+        wave,
+        refusal,
+        newStop,
+        proven,
+        alsoRefused,
+        newFault,
+        cluster);
+  }
+
+  /// Keeps the latest refusal of each version, for the latest versions.
+  private Publication withRefusals(@Nullable Refusal latest, Stream<Revision> others) {
+    Set<String> versions = new HashSet<>();
+    List<Revision> kept =
+        others
+            .filter(it -> latest == null || !latest.revision().covers(it))
+            .sorted(Comparator.comparingLong(Revision::index).reversed())
+            .filter(it -> versions.add(it.version()))
+            .limit(MAX_ALSO_REFUSED)
+            .toList();
+    return new Publication(
+        prefix,
+        otherPrefixes,
+        process,
+        takesTurns,
+        loaded,
+        wave,
+        latest,
+        stop,
+        proven,
+        kept,
+        fault,
+        cluster);
   }
 
   public String toNotes() {
@@ -106,18 +252,32 @@ public record Publication(
       notes.put(
           "Stopped",
           new JsonObject()
+              .put("Version", stop.version())
               .put("Index", stop.index())
               .put("Reason", stop.reason())
               .put("Failed", stop.isFailure()));
+    }
+    if (proven != null) {
+      notes.put("Proven", json(proven));
+    }
+    if (!alsoRefused.isEmpty()) {
+      notes.put("AlsoRefused", alsoRefused.stream().map(Publication::json).toList());
+    }
+    if (!fault.isEmpty()) {
+      notes.put("Fault", fault);
+    }
+    if (!cluster.isEmpty()) {
+      notes.put("Cluster", cluster);
     }
     return JsonWriter.compact(notes);
   }
 
   private static JsonObject json(Revision revision, int wave) {
-    return new JsonObject()
-        .put("Version", revision.version())
-        .put("Index", revision.index())
-        .put("Wave", wave);
+    return json(revision).put("Wave", wave);
+  }
+
+  private static JsonObject json(Revision revision) {
+    return new JsonObject().put("Version", revision.version()).put("Index", revision.index());
   }
 
   /// Returns what a check of the HTTP API publishes; empty for a health check.
@@ -151,8 +311,15 @@ public record Publication(
                   : null,
               notes.has("Stopped")
                   ? new Stop(
-                      stopped.number("Index"), stopped.text("Reason"), stopped.isTrue("Failed"))
-                  : null));
+                      stopped.text("Version"),
+                      stopped.number("Index"),
+                      stopped.text("Reason"),
+                      stopped.isTrue("Failed"))
+                  : null,
+              notes.has("Proven") ? revision(notes.object("Proven")) : null,
+              notes.objects("AlsoRefused").stream().map(Publication::revision).toList(),
+              notes.text("Fault"),
+              notes.text("Cluster")));
     } catch (JsonError _) {
       return Optional.empty();
     }

@@ -12,7 +12,11 @@ class PublicationTest {
     Publication full =
         plain
             .refusing(new Publication.Refusal(new Revision("b", 7), 1, "line \"1\"\nä"))
-            .stopping(new Publication.Stop(8, "web fails", true));
+            .stopping(new Publication.Stop("c", 8, "web fails", true))
+            .proving(new Revision("p", 2))
+            .adopting(List.of(new Revision("x", 3)))
+            .faulting("full")
+            .inCluster("one");
 
     assertThat(Publication.parse(plain.toNotes())).contains(plain);
     assertThat(Publication.parse(full.toNotes())).contains(full);
