@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -16,11 +15,9 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.directory.AtomicDirectory;
 import org.consulkv.directory.Exclusions;
 import org.consulkv.folder.FolderWatch;
-import org.consulkv.process.ChildProcess;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
 import org.consulkv.process.Signal;
-import org.consulkv.process.SignalRelay;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
@@ -62,7 +59,7 @@ public final class Configuration implements AutoCloseable {
       String prefix,
       Path directory,
       int fileMode,
-      @Nullable Validation validation,
+      @Nullable Validator validation,
       @Nullable Signal reload,
       Duration bake,
       boolean takesTurns) {}
@@ -72,14 +69,17 @@ public final class Configuration implements AutoCloseable {
 
   /// A change that is being prepared, or is ready.
   private record Pending(
-      Revision revision, Thread thread, FutureTask<Preparation.Outcome> outcome) {}
+      Revision revision,
+      Thread thread,
+      CompletableFuture<Void> ended,
+      FutureTask<Preparation.Outcome> outcome) {}
 
   private final Options options;
   private final Restart.Timing timing;
   private final ServiceRegistration registration;
   private final Output output;
   private final ClientClock clock;
-  private final AtomicDirectory directory;
+  private final FileStore directory;
   private final FolderWatch watch;
   private final Preparation preparation;
 
@@ -105,21 +105,22 @@ public final class Configuration implements AutoCloseable {
       Restart.Timing timing,
       ServiceRegistration registration,
       Transport client,
-      Output output)
-      throws IOException {
+      ClientClock clock,
+      FileStore directory,
+      Output output) {
     this.options = options;
     this.timing = timing;
     this.registration = registration;
     this.output = output;
-    clock = client.clock();
-    directory = AtomicDirectory.open(options.directory(), options.fileMode());
+    this.clock = clock;
+    this.directory = directory;
     watch =
         new FolderWatch(client, options.prefix(), new Exclusions(false, List.of()), output::error);
     preparation = new Preparation(options, directory, client, registration.name(), output);
     publication =
         Publication.of(
             options.prefix(),
-            UUID.randomUUID().toString(),
+            Long.toHexString((long) (clock.random() * Long.MAX_VALUE)),
             options.takesTurns(),
             new Revision("", 0),
             Waves.NONE);
@@ -138,7 +139,29 @@ public final class Configuration implements AutoCloseable {
       Output output)
       throws InterruptedException {
     try {
-      var configuration = new Configuration(options, timing, registration, client, output);
+      var files = new DirectoryStore(options.directory(), options.fileMode());
+      var clock = new VirtualThreadClock(client.clock());
+      return load(new Configuration(options, timing, registration, client, clock, files, output));
+    } catch (IOException e) {
+      throw new CommandError("Cannot keep the files of -config: " + e);
+    }
+  }
+
+  /// As the other `load`, but with any files, and with the threads of the client's clock.
+  public static Configuration load(
+      Options options,
+      Restart.Timing timing,
+      ServiceRegistration registration,
+      Transport client,
+      FileStore files,
+      Output output)
+      throws InterruptedException {
+    return load(
+        new Configuration(options, timing, registration, client, client.clock(), files, output));
+  }
+
+  private static Configuration load(Configuration configuration) throws InterruptedException {
+    try {
       try {
         configuration.loadFirst();
       } catch (IOException | InterruptedException | RuntimeException e) {
@@ -198,25 +221,21 @@ public final class Configuration implements AutoCloseable {
   ///
   /// @throws IOException if it cannot be started again, or the files cannot be restored
   @SuppressWarnings("FutureReturnValueIgnored") // the action cannot fail
-  public void supervise(Program program, SignalRelay signals, CompletableFuture<Void> stopRequest)
+  public void supervise(SupervisedProgram program, CompletableFuture<Void> stopRequest)
       throws IOException, InterruptedException {
-    var restart = new Restart(registration, timing, clock);
+    var restart = new Restart(registration, timing, program, clock);
     stopRequest.thenRun(this::wake);
-    Thread keys = Thread.ofVirtual().name("keys").start(this::followKeys);
+    Thread keys = clock.start("keys", this::followKeys);
     try {
-      ChildProcess watched = null;
-      while (!signals.checkForStop()) {
-        if (watched == null || !watched.equals(program.child())) {
-          watched = program.child();
-          watched.ended().thenRun(this::wake);
-        }
-        if (watched.ended().isDone() && fallback == null) {
+      while (!program.isStopRequested()) {
+        if (program.ended().isDone() && fallback == null) {
           return;
         }
-        step(program, restart, signals);
+        step(program, restart);
         boolean isBusy = restart.isInProgress() || (fallback != null && readyNanos == null);
         Duration poll = isBusy && !hasReportedError ? BUSY_POLL : IDLE_POLL;
-        if (clock.await(news, poll)) {
+        boolean _ = clock.await(CompletableFuture.anyOf(news, program.ended()), poll);
+        if (news.isDone()) {
           news = new CompletableFuture<>();
         }
       }
@@ -241,18 +260,18 @@ public final class Configuration implements AutoCloseable {
     }
   }
 
-  private void step(Program program, Restart restart, SignalRelay signals)
+  private void step(SupervisedProgram program, Restart restart)
       throws IOException, InterruptedException {
-    judgeProbation(program, restart, signals);
+    judgeProbation(program, restart);
     takeNewest();
     try {
-      if (pending != null && pending.outcome().isDone() && !program.child().ended().isDone()) {
-        conclude(pending, program, restart, signals);
+      if (pending != null && pending.outcome().isDone() && !program.ended().isDone()) {
+        conclude(pending, program, restart);
       }
       if (!isPublished) {
         publish(publication);
       }
-      if (!program.child().ended().isDone()) {
+      if (!program.ended().isDone()) {
         restart.finishWhenReady();
       }
       hasReportedError = false;
@@ -283,26 +302,30 @@ public final class Configuration implements AutoCloseable {
     Publication own = publication;
     Set<AtomicDirectory.Generation> keep = fallback == null ? Set.of() : Set.of(fallback.files());
     var outcome = new FutureTask<>(() -> preparation.inTurn(keys, own, keep));
+    var ended = new CompletableFuture<Void>();
     Thread thread =
-        Thread.ofVirtual()
-            .name("preparation")
-            .start(() -> {
+        clock.start(
+            "preparation",
+            () -> {
               outcome.run();
+              ended.complete(null);
               wake();
             });
-    pending = new Pending(keys.revision(), thread, outcome);
+    pending = new Pending(keys.revision(), thread, ended, outcome);
   }
 
   /// Waits for the thread, so that two never write the directory.
   private void cancelPending() throws InterruptedException {
     if (pending != null) {
       pending.thread().interrupt();
-      pending.thread().join();
+      while (!clock.await(pending.ended(), IDLE_POLL)) {
+        pending.thread().interrupt();
+      }
       pending = null;
     }
   }
 
-  private void conclude(Pending change, Program program, Restart restart, SignalRelay signals)
+  private void conclude(Pending change, SupervisedProgram program, Restart restart)
       throws IOException, InterruptedException {
     Revision revision = change.revision();
     Preparation.Outcome outcome =
@@ -310,7 +333,7 @@ public final class Configuration implements AutoCloseable {
             ? change.outcome().resultNow()
             : new Preparation.Refused(change.outcome().exceptionNow().toString(), Waves.NONE);
     switch (outcome) {
-      case Preparation.Ready ready -> apply(revision, ready, program, restart, signals);
+      case Preparation.Ready ready -> apply(revision, ready, program, restart);
       case Preparation.Refused refused -> refuse(revision, refused.wave(), refused.reason());
       case Preparation.Stopped stopped -> {
         say(revision, "is not loaded, because " + stopped.stop().reason());
@@ -324,11 +347,7 @@ public final class Configuration implements AutoCloseable {
   ///
   /// @throws ClientError if the program has not got the change, which stays ready
   private void apply(
-      Revision revision,
-      Preparation.Ready ready,
-      Program program,
-      Restart restart,
-      SignalRelay signals)
+      Revision revision, Preparation.Ready ready, SupervisedProgram program, Restart restart)
       throws IOException, InterruptedException {
     boolean wasReady = restart.listens();
     Signal signal = wasReady ? options.reload() : null;
@@ -338,7 +357,7 @@ public final class Configuration implements AutoCloseable {
     Publication before = publication;
     Fallback former = current();
     publish(before.loading(revision, ready.wave()));
-    if (signal == null && !drainAndStop(program, signals, wasReady)) {
+    if (signal == null && !drainAndStop(program, wasReady)) {
       return;
     }
     try {
@@ -361,24 +380,24 @@ public final class Configuration implements AutoCloseable {
       program.start();
       restart.started();
     } else {
-      program.child().send(signal);
+      program.send(signal);
     }
   }
 
   /// Returns false if a stop of the command was requested meanwhile.
-  private boolean drainAndStop(Program program, SignalRelay signals, boolean hasCallers)
+  private boolean drainAndStop(SupervisedProgram program, boolean hasCallers)
       throws InterruptedException {
     long endNanos = clock.nanos() + (hasCallers ? timing.drain().toNanos() : 0);
-    while (clock.nanos() - endNanos < 0 && !clock.await(program.child().ended(), BUSY_POLL)) {
-      if (signals.checkForStop()) {
+    while (clock.nanos() - endNanos < 0 && !clock.await(program.ended(), BUSY_POLL)) {
+      if (program.isStopRequested()) {
         return false;
       }
     }
     program.stop(timing.killAfter());
-    return !signals.checkForStop();
+    return !program.isStopRequested();
   }
 
-  private void judgeProbation(Program program, Restart restart, SignalRelay signals)
+  private void judgeProbation(SupervisedProgram program, Restart restart)
       throws IOException, InterruptedException {
     if (fallback == null) {
       if (restart.hasFailed()) { // the maintenance would hide that for good
@@ -387,22 +406,21 @@ public final class Configuration implements AutoCloseable {
       }
       return;
     }
-    if (program.child().ended().isDone()) {
-      String reason = "the program exited with " + program.child().exitStatus();
-      rollBack(fallback, reason, program, restart, signals);
+    if (program.ended().isDone()) {
+      String reason = "the program exited with " + program.exitStatus();
+      rollBack(fallback, reason, program, restart);
     } else if (restart.listens()) {
       readyNanos = Objects.requireNonNullElse(readyNanos, clock.nanos());
       Duration probation = Collections.max(List.of(options.bake(), MIN_PROBATION));
       fallback = clock.nanos() - readyNanos > probation.toNanos() ? null : fallback;
     } else if (restart.isOverdue()) {
       String reason = "the program did not listen within " + GoDuration.format(timing.grace());
-      rollBack(fallback, reason, program, restart, signals);
+      rollBack(fallback, reason, program, restart);
     }
   }
 
   /// An outage does not hold it up: the former files are the best that the program can get.
-  private void rollBack(
-      Fallback former, String reason, Program program, Restart restart, SignalRelay signals)
+  private void rollBack(Fallback former, String reason, SupervisedProgram program, Restart restart)
       throws IOException, InterruptedException {
     Revision refused = publication.loaded();
     int wave = publication.wave();
@@ -424,7 +442,7 @@ public final class Configuration implements AutoCloseable {
     directory.activate(former.files());
     running = former.files();
     fallback = null;
-    if (!signals.checkForStop()) {
+    if (!program.isStopRequested()) {
       program.start();
       restart.started();
     }

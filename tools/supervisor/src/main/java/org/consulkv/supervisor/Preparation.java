@@ -36,14 +36,14 @@ final class Preparation {
   record Stopped(Publication.Stop stop) implements Outcome {}
 
   private final Configuration.Options options;
-  private final AtomicDirectory directory;
+  private final FileStore directory;
   private final Transport client;
   private final String service;
   private final Output output;
 
   Preparation(
       Configuration.Options options,
-      AtomicDirectory directory,
+      FileStore directory,
       Transport client,
       String service,
       Output output) {
@@ -81,10 +81,14 @@ final class Preparation {
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
       return new Refused("the files cannot be written: " + e.getMessage(), wave);
     }
-    Validation validation = options.validation();
+    Validator validation = options.validation();
     try {
       Optional<String> problem =
-          validation == null ? Optional.empty() : validation.problem(files.path());
+          validation == null
+              ? Optional.empty()
+              : validation
+                  .check(files.path())
+                  .map(it -> it.reason() + (it.output().isEmpty() ? "" : ": " + it.output()));
       return problem.isPresent() ? new Refused(problem.get(), wave) : new Ready(files, wave);
     } catch (IOException e) {
       return new Refused("-validate cannot be started: " + e.getMessage(), wave);

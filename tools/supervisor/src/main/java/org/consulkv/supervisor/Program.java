@@ -4,24 +4,35 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.process.ChildProcess;
+import org.consulkv.process.Signal;
 import org.consulkv.process.SignalRelay;
+import org.jspecify.annotations.Nullable;
 
 /// The program of `consul services run`, which may be started several times.
 ///
 /// Threading: confined to the command's thread.
-public final class Program implements AutoCloseable {
+public final class Program implements SupervisedProgram, AutoCloseable {
   private final List<String> command;
   private final Map<String, String> environment;
   private final SignalRelay signals;
+  private final @Nullable ServicePort port;
   private ChildProcess child;
 
   /// Starts it.
-  public Program(List<String> command, Map<String, String> environment, SignalRelay signals)
+  ///
+  /// @param port null if it counts as ready at once
+  public Program(
+      List<String> command,
+      Map<String, String> environment,
+      SignalRelay signals,
+      @Nullable ServicePort port)
       throws IOException {
     this.command = command;
     this.environment = environment;
     this.signals = signals;
+    this.port = port;
     child = ChildProcess.start(command, environment, true);
     signals.forwardTo(child);
   }
@@ -31,17 +42,42 @@ public final class Program implements AutoCloseable {
     return child;
   }
 
-  /// Stops it and its remaining processes, although the command continues.
-  void stop(Duration killAfter) throws InterruptedException {
+  @Override
+  public void stop(Duration killAfter) throws InterruptedException {
     signals.terminateForRestart(child, killAfter);
   }
 
-  /// Starts it again after [#stop].
-  void start() throws IOException {
+  @Override
+  public void start() throws IOException {
     ChildProcess former = child;
     child = ChildProcess.start(command, environment, true);
     former.close();
     signals.forwardTo(child);
+  }
+
+  @Override
+  public void send(Signal signal) {
+    child.send(signal);
+  }
+
+  @Override
+  public CompletableFuture<?> ended() {
+    return child.ended();
+  }
+
+  @Override
+  public int exitStatus() {
+    return child.exitStatus();
+  }
+
+  @Override
+  public boolean listens() {
+    return port == null || port.isOpen();
+  }
+
+  @Override
+  public boolean isStopRequested() {
+    return signals.checkForStop();
   }
 
   @Override

@@ -32,6 +32,7 @@ public final class Restart {
 
   private final ServiceRegistration registration;
   private final Timing timing;
+  private final SupervisedProgram program;
   private final ClientClock clock;
   private long startNanos;
   private long checkedNanos;
@@ -41,7 +42,12 @@ public final class Restart {
   private boolean hasPassed;
   private boolean hasLookedForLeftover;
 
-  Restart(ServiceRegistration registration, Timing timing, ClientClock clock) {
+  Restart(
+      ServiceRegistration registration,
+      Timing timing,
+      SupervisedProgram program,
+      ClientClock clock) {
+    this.program = program;
     this.registration = registration;
     this.timing = timing;
     this.clock = clock;
@@ -69,8 +75,7 @@ public final class Restart {
 
   /// Whether the program has opened its port since its start.
   boolean listens() {
-    ServicePort port = timing.port();
-    listens = listens || port == null || port.isOpen();
+    listens = listens || program.listens();
     return listens;
   }
 

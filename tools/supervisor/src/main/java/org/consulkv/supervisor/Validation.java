@@ -16,7 +16,8 @@ import org.consulkv.base.text.GoDuration;
 /// The command of `-validate`. In it, `{}` stands for the folder of the new files.
 ///
 /// @param command for `/bin/sh`
-public record Validation(String command, Duration timeout, Map<String, String> environment) {
+public record Validation(String command, Duration timeout, Map<String, String> environment)
+    implements Validator {
 
   /// The end of the output that is kept, because the error usually comes last.
   private static final int OUTPUT_BYTES = 400;
@@ -26,7 +27,8 @@ public record Validation(String command, Duration timeout, Map<String, String> e
 
   /// Runs the command, and returns why it rejects the files; empty if it accepts them. At the
   /// timeout or an interrupt, it is killed with its descendants.
-  Optional<String> problem(Path folder) throws IOException, InterruptedException {
+  @Override
+  public Optional<Rejection> check(Path folder) throws IOException, InterruptedException {
     ProcessBuilder builder =
         ChildProcesses.builder(
                 List.of("/bin/sh", "-c", command.replace("{}", quoted(folder))), environment)
@@ -38,12 +40,15 @@ public record Validation(String command, Duration timeout, Map<String, String> e
     try {
       if (!process.waitFor(timeout)) {
         return Optional.of(
-            "-validate has not ended within " + GoDuration.format(timeout) + output.suffix(folder));
+            new Rejection(
+                "-validate has not ended within " + GoDuration.format(timeout),
+                output.line(folder)));
       }
       boolean _ = reader.join(LAST_OUTPUT);
       return process.exitValue() == 0
           ? Optional.empty()
-          : Optional.of("-validate exited with " + process.exitValue() + output.suffix(folder));
+          : Optional.of(
+              new Rejection("-validate exited with " + process.exitValue(), output.line(folder)));
     } finally {
       List<ProcessHandle> descendants = process.descendants().toList();
       process.toHandle().destroyForcibly();
@@ -84,15 +89,13 @@ public record Validation(String command, Duration timeout, Map<String, String> e
       kept = Arrays.copyOfRange(all, Math.max(0, all.length - OUTPUT_BYTES), all.length);
     }
 
-    /// Returns the output as one line after a colon, or nothing. It names files without their
-    /// folder, which is temporary and differs between instances.
-    synchronized String suffix(Path folder) {
-      String line =
-          new String(kept, UTF_8)
-              .replace(folder + "/", "")
-              .replaceAll("[\\s\\p{Cc}]+", " ")
-              .strip();
-      return line.isEmpty() ? "" : ": " + line;
+    /// Returns the output as one line. It names files without their folder, which is temporary and
+    /// differs between instances.
+    synchronized String line(Path folder) {
+      return new String(kept, UTF_8)
+          .replace(folder + "/", "")
+          .replaceAll("[\\s\\p{Cc}]+", " ")
+          .strip();
     }
   }
 }

@@ -173,8 +173,8 @@ public final class ServicesRun extends OneAgentCommand {
         boolean _ = service.leave();
         status = signals.statusOfRequest();
       } else {
-        try (var started = new Program(program, terminal.environment(), signals)) {
-          supervise(started, configuration, service, timing, signals, interrupt);
+        try (var started = new Program(program, terminal.environment(), signals, timing.port())) {
+          supervise(started, configuration, service, timing, interrupt);
           status =
               signals.checkForStop()
                   ? drainAndStop(started.child(), service, signals, terminal)
@@ -199,7 +199,6 @@ public final class ServicesRun extends OneAgentCommand {
       @Nullable Configuration configuration,
       SupervisedService service,
       Restart.Timing timing,
-      SignalRelay signals,
       InterruptHandler interrupt)
       throws IOException, InterruptedException {
     var over = new CompletableFuture<Void>();
@@ -208,7 +207,7 @@ public final class ServicesRun extends OneAgentCommand {
       if (configuration == null) {
         CompletableFuture.anyOf(program.child().ended(), interrupt.interrupted()).join();
       } else {
-        configuration.supervise(program, signals, interrupt.interrupted());
+        configuration.supervise(program, interrupt.interrupted());
       }
     } finally {
       over.complete(null);
