@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.folder.KvPair;
 import org.consulkv.folder.KvWrite;
 import org.consulkv.guard.GuardedWrite.Stored;
 import org.consulkv.process.CommandError;
-import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.ClientClock;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// After a request with an unknown outcome, the keys show whether it was applied. If it was not, it
 /// is sent again, and the comparison lets at most one of the two succeed.
 ///
-/// Threading: confined to one thread. The handler of Ctrl-C only prints.
+/// Threading: confined to one thread.
 public final class Guard {
   private static final Duration RETRY = Duration.ofMillis(250);
 
@@ -41,11 +41,24 @@ public final class Guard {
   private final GuardedWrite write;
   private final SortedSet<String> keys;
   private final Transport client;
-  private final KvCommandLines lines;
+  private final @Nullable KvCommandLines lines;
+  private final Options options;
   private final Output output;
-  private volatile String afterInterrupt = "The change may have been written, and is not undone.";
 
-  public Guard(GuardedWrite write, Transport client, KvCommandLines lines, Output output) {
+  /// What the guard watches.
+  ///
+  /// @param allowsEmpty whether a service may have no instances
+  public record Options(List<String> services, Duration bake, boolean allowsEmpty) {}
+
+  /// @param lines for the commands with which a person undoes the write, which may need a temporary
+  ///   file; null for none
+  public Guard(
+      GuardedWrite write,
+      Options options,
+      Transport client,
+      @Nullable KvCommandLines lines,
+      Output output) {
+    this.options = options;
     this.write = write;
     this.keys = write.keys();
     this.client = client;
@@ -55,8 +68,12 @@ public final class Guard {
 
   /// Returns the index of the write when it has baked.
   ///
+  /// @param interrupt completes when the guard must undo the write and end
   /// @throws CommandError otherwise; it says what the keys hold now
-  public long run(GuardedServices services) {
+  /// @throws ClientError if a request has failed, and nothing was written
+  public long run(CompletableFuture<?> interrupt) {
+    var services =
+        new GuardedServices(client, options.services(), options.bake(), interrupt, output);
     Stored before = write.read(client);
     if (write instanceof GuardedWrite.OfKey single && single.isOutdated(before)) {
       throw new CommandError(
@@ -71,13 +88,9 @@ public final class Guard {
       return before.index();
     }
     services.warnAboutReaders(keys);
-    try (var manual = new ManualUndo(write, before, client, lines);
-        var interrupt = InterruptHandler.watch(Duration.ZERO)) {
-      output.log("Ctrl-C does not undo the change. " + manual.instruction());
-      interrupt.onInterrupt(
-          () -> output.error("Interrupted. " + afterInterrupt + " " + manual.instruction()));
+    try (var manual = new ManualUndo(write, before, client, lines)) {
+      output.log("Ctrl-C undoes the change. " + manual.instruction());
       long index = apply(before, manual);
-      afterInterrupt = "The change stays in place: it is not undone, and no longer guarded.";
       output.log("Written at index " + index);
       judge(services, before, index, manual);
       return index;
@@ -166,7 +179,7 @@ public final class Guard {
         + Quoting.printable(stopped.reason())
         + "\nThe change is not undone, and only some instances run it. Any write to the folder"
         + " resumes the rollout, such as:\n  "
-        + lines.start("put")
+        + (lines == null ? "consul kv put" : lines.start("put"))
         + " -- "
         + ShellWords.quote(stopped.prefix() + ".resume")
         + " "
@@ -176,13 +189,11 @@ public final class Guard {
   /// Returns the error with which the command ends. The cause is printed at once, because the undo
   /// may have to wait for the cluster.
   private CommandError undo(String reason, Stored before, long index, ManualUndo manual) {
-    afterInterrupt = "The change has failed, and may not be undone yet.";
     output.error("Error! " + Quoting.printable(reason));
     String message =
         "Guard undid the change at index " + index + ": " + Quoting.head(reason, MAX_REASON_BYTES);
     try {
-      afterInterrupt = persistently(() -> tryUndo(before, index, message));
-      return new CommandError(afterInterrupt);
+      return new CommandError(persistently(() -> tryUndo(before, index, message)));
     } catch (ClientError | InterruptedException e) {
       return manual.needed("Error! The change could not be undone", e);
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
@@ -27,7 +28,7 @@ import org.consulkv.rollout.Publication;
 /// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
 ///
 /// Threading: confined to one thread.
-public final class GuardedServices {
+final class GuardedServices {
 
   /// How long the guard tries to reach the cluster before it gives up.
   static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(15);
@@ -50,12 +51,19 @@ public final class GuardedServices {
   private final ClientClock clock;
   private final Duration time;
   private final Output output;
+  private final CompletableFuture<?> interrupt;
   private final Map<String, List<Instance>> before = new LinkedHashMap<>();
 
   /// Notes the instances before the write.
   ///
   /// @throws CommandError if a service could not show the effect of a write
-  public GuardedServices(Transport client, List<String> names, Duration time, Output output) {
+  GuardedServices(
+      Transport client,
+      List<String> names,
+      Duration time,
+      CompletableFuture<?> interrupt,
+      Output output) {
+    this.interrupt = interrupt;
     this.client = client;
     clock = client.clock();
     this.time = time;
@@ -120,7 +128,7 @@ public final class GuardedServices {
           .filter(it -> it.publication() != null && it.state() == Instance.State.PASSING)
           .forEach(it -> readers.add(it.name()));
       var cursor = new QueryCursor();
-      while (!readers.isEmpty()) {
+      while (!readers.isEmpty() && !interrupt.isDone()) {
         InstanceList list;
         try {
           list = InstanceList.next(client, service.getKey(), cursor, ROUND);
@@ -154,6 +162,9 @@ public final class GuardedServices {
             .map(it -> new Service(it.getKey(), new Bake(it.getValue(), keys, index, time)))
             .toList();
     while (true) {
+      if (interrupt.isDone()) {
+        return Optional.of(new Bake.Failed("Interrupted"));
+      }
       boolean isBaked = true;
       for (Service service : services) {
         Bake.Verdict verdict = service.next(ROUND.dividedBy(services.size())).orElse(null);

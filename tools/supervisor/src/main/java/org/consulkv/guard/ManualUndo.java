@@ -17,6 +17,7 @@ import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
 
 /// The commands with which a person undoes a guarded write if the guard cannot.
 ///
@@ -33,7 +34,14 @@ final class ManualUndo implements AutoCloseable {
 
   /// @throws CommandError if the former values cannot be saved
   ManualUndo(
-      GuardedWrite write, GuardedWrite.Stored before, Transport client, KvCommandLines lines) {
+      GuardedWrite write,
+      GuardedWrite.Stored before,
+      Transport client,
+      @Nullable KvCommandLines lines) {
+    if (lines == null) {
+      instruction = "";
+      return;
+    }
     boolean isFolder = write instanceof GuardedWrite.OfFolder;
     OptionalLong point = pointInHistory(client, write.path(), isFolder);
     String how;

@@ -1,5 +1,6 @@
 package org.consulkv.cli.kv;
 
+import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
@@ -7,9 +8,10 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.guard.Guard;
-import org.consulkv.guard.GuardedServices;
 import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
+import org.consulkv.process.ExitCode;
+import org.consulkv.process.InterruptHandler;
 
 /// The flags with which a write is undone if it harms a service.
 final class GuardFlags {
@@ -24,6 +26,9 @@ final class GuardFlags {
       the change. Ctrl-C undoes nothing. The token needs service:read and node:read
       for all instances.
       """;
+
+  /// Longer than the requests that an interrupted guard may still send.
+  private static final Duration UNDO_TIMEOUT = Duration.ofMinutes(5);
 
   private final FlagSet flags;
   private final Flag services;
@@ -70,7 +75,23 @@ final class GuardFlags {
   /// See [Guard#run].
   long run(GuardedWrite write, Client client, Terminal terminal) {
     List<String> names = services.all().stream().distinct().toList();
-    return new Guard(write, client, KvRollback.commandLines(flags), terminal)
-        .run(new GuardedServices(client, names, bake.duration(), terminal));
+    var options = new Guard.Options(names, bake.duration(), false);
+    var guard = new Guard(write, options, client, KvRollback.commandLines(flags), terminal);
+    try (var handler = InterruptHandler.watch(UNDO_TIMEOUT)) {
+      handler.onInterrupt(
+          () -> terminal.error("Interrupted. Undoing the change, if it was written."));
+      try {
+        long index = guard.run(handler.interrupted());
+        handler.exitWith(ExitCode.OK);
+        return index;
+      } catch (CommandError e) {
+        if (!handler.interrupted().isDone()) {
+          throw e;
+        }
+        // The process ends as soon as the handler is closed.
+        terminal.error(e.text());
+        throw new CommandError("The command was interrupted.");
+      }
+    }
   }
 }
