@@ -14,11 +14,21 @@ import org.consulkv.process.Output;
 ///
 /// @param before the present values of the target
 /// @param kept the number of names that are only in the target and stay
+/// @param flags those that written keys get; the others keep theirs
 public record SyncPlan(
     Map<String, byte[]> before,
     SortedMap<String, byte[]> writes,
     SortedSet<String> deletions,
-    int kept) {
+    int kept,
+    Map<String, Long> flags) {
+
+  public SyncPlan(
+      Map<String, byte[]> before,
+      SortedMap<String, byte[]> writes,
+      SortedSet<String> deletions,
+      int kept) {
+    this(before, writes, deletions, kept, Map.of());
+  }
 
   /// @param ignored selects names of the target that need no counterpart in the source
   public static SyncPlan of(

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.directory.ValueBudget;
 import org.consulkv.process.CommandError;
@@ -26,7 +27,6 @@ import org.consulkv.protocol.json.JsonWriter;
 
 /// The keys of a folder at one index, by their names without the prefix.
 ///
-/// @param prefix empty, or ends with a slash
 /// @param filtered whether there are keys that the token may not read
 public record SyncedPrefix(
     String prefix,
@@ -49,6 +49,11 @@ public record SyncedPrefix(
 
   /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
   static SyncedPrefix read(Response sent, String prefix) {
+    return read(sent, prefix, pair -> !pair.key().endsWith("/") || !pair.base64().isEmpty());
+  }
+
+  /// Keeps only the selected keys of the response to a [#request].
+  public static SyncedPrefix read(Response sent, String prefix, Predicate<KvPair> selected) {
     try (Response response = KvPair.orExplained(sent)) {
       String index = response.header("X-Consul-Index");
       if (index.isEmpty()) {
@@ -62,7 +67,7 @@ public record SyncedPrefix(
         if (!pair.key().startsWith(prefix)) {
           throw new ClientError("the list contains a key outside " + prefix);
         }
-        if (!pair.key().endsWith("/") || !pair.base64().isEmpty()) {
+        if (selected.test(pair)) {
           String name = pair.key().substring(prefix.length());
           byte[] value = pair.value();
           budget.charge(prefix, name, value.length);
@@ -81,7 +86,8 @@ public record SyncedPrefix(
     }
   }
 
-  /// Applies all changes at one index, and returns it. Keys keep their flags.
+  /// Applies all changes at one index, and returns it. Keys keep their flags, unless the plan has
+  /// others.
   ///
   /// @throws CommandError if a key has changed since the expected index
   public long apply(
@@ -168,7 +174,7 @@ public record SyncedPrefix(
         new JsonObject()
             .put("Key", prefix + name)
             .put("Value", Base64.getEncoder().encodeToString(plan.writes().get(name)))
-            .put("Flags", (long) flags.getOrDefault(name, 0L));
+            .put("Flags", (long) plan.flags().getOrDefault(name, flags.getOrDefault(name, 0L)));
     return ((position == 0 ? start : ",") + JsonWriter.compact(entry)).getBytes(UTF_8);
   }
 }

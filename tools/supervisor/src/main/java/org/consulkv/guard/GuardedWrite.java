@@ -164,8 +164,12 @@ public sealed interface GuardedWrite {
 
     @Override
     public boolean isResult(String key, @Nullable KvPair pair) {
-      byte[] value = plan.writes().get(key.substring(path().length()));
-      return pair == null ? value == null : Arrays.equals(pair.value(), value);
+      String name = key.substring(path().length());
+      byte[] value = plan.writes().get(name);
+      return pair == null
+          ? value == null
+          : Arrays.equals(pair.value(), value)
+              && plan.flags().getOrDefault(name, pair.flags()) == pair.flags();
     }
 
     @Override
