@@ -112,6 +112,49 @@ class ClientAgentViewsTest {
   }
 
   @Test
+  void everyWayOfReadingNamesTheSameTimelineUntilARestore() throws Exception {
+    String before = timeline(server, "kv/app/?recurse");
+    assertThat(before).isNotEmpty();
+    assertTimeline(before);
+    assertThat(answer(server, "kv/app/?recurse", ROOT)).doesNotContain("timeline");
+    assertThat(answer(client, "kv/app/?recurse&index=1", ROOT)).doesNotContain("timeline");
+
+    var snapshots =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port + "/v1/snapshot"))
+            .header("X-Consul-Token", ROOT);
+    byte[] saved = http.send(snapshots.build(), HttpResponse.BodyHandlers.ofByteArray()).body();
+    HttpRequest restore = snapshots.PUT(HttpRequest.BodyPublishers.ofByteArray(saved)).build();
+    assertThat(http.send(restore, HttpResponse.BodyHandlers.discarding()).statusCode())
+        .isEqualTo(200);
+
+    String after = timeline(server, "kv/app/?recurse");
+    assertThat(after).isNotEmpty().isNotEqualTo(before);
+    assertTimeline(after);
+  }
+
+  private void assertTimeline(String expected) {
+    for (String read : List.of("kv/app/?recurse", "health/service/web?leader")) {
+      for (String wait : List.of("", "&index=1", "&index=99999&wait=10ms")) {
+        assertThat(timeline(server, read + wait)).as(read + wait).isEqualTo(expected);
+        assertThat(timeline(client, read + wait)).as(read + wait).isEqualTo(expected);
+      }
+    }
+  }
+
+  private String timeline(TestAgent from, String target) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + from.port + "/v1/" + target))
+            .header("X-Consul-Token", ROOT)
+            .header("X-Consul-Timeline", "true")
+            .build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+        .join()
+        .headers()
+        .firstValue("X-Consul-Timeline")
+        .orElse("");
+  }
+
+  @Test
   void answersAsAServerDoes() {
     for (String read :
         List.of(

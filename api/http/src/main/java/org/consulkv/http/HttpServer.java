@@ -238,6 +238,7 @@ public final class HttpServer implements AutoCloseable {
     ReadHandler reading =
         new ReadHandler(
             () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
+            () -> agent.server().map(Server::timeline).orElse(0L),
             agent.server().map(Server::tokens),
             waits,
             requested -> agent.router().waitLimit(requested),

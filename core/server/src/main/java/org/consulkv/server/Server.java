@@ -213,6 +213,11 @@ public final class Server implements AutoCloseable {
     store.observePurges(action);
   }
 
+  /// The id of the [Timeline] of the present state.
+  public long timeline() {
+    return Timeline.of(clusterId.get(), store.snapshot()).id();
+  }
+
   /// Describes the present state, for an answer to another agent.
   ///
   /// @param caller null if no token was checked

@@ -16,6 +16,7 @@ import org.consulkv.directory.RelativeNames;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.TimelineHeader;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
@@ -48,8 +49,13 @@ public final class FolderWatch {
   /// @param files the values by the names of the keys without the prefix; never empty
   /// @param isUrgent whether the last write has changed the key [#URGENT]
   /// @param retry the value and index of the key [#RETRY_KEY], or [Revision#NONE]
+  /// @param cluster the cluster and restore of the indexes; empty if the server does not say
   public record Keys(
-      Revision revision, Map<String, byte[]> files, boolean isUrgent, Revision retry) {}
+      Revision revision,
+      Map<String, byte[]> files,
+      boolean isUrgent,
+      Revision retry,
+      String cluster) {}
 
   private final Transport client;
   private final String prefix;
@@ -58,6 +64,10 @@ public final class FolderWatch {
   private final QueryCursor cursor = new QueryCursor();
   private @Nullable Revision last;
   private Map<String, Long> modifyIndexes = Map.of();
+
+  /// The last one that a server has named.
+  private String cluster = "";
+
   private String problem = "";
 
   /// Whether the last request has got the whole folder, so that the next one waits for a change.
@@ -93,10 +103,11 @@ public final class FolderWatch {
   public Keys next() throws InterruptedException {
     while (true) {
       Revision before = last;
+      String formerCluster = cluster;
       try {
         Keys keys = read();
         report("");
-        if (!keys.revision().equals(before)) {
+        if (!keys.revision().equals(before) || differ(formerCluster, cluster)) {
           return keys;
         }
       } catch (ClientError e) {
@@ -131,8 +142,9 @@ public final class FolderWatch {
       cursor.reset();
     }
     isReadable = false;
-    SyncedPrefix keys =
-        SyncedPrefix.read(cursor.send(SyncedPrefix.request(client, prefix), WAIT), prefix);
+    Response response = cursor.send(TimelineHeader.ask(SyncedPrefix.request(client, prefix)), WAIT);
+    String named = TimelineHeader.of(response);
+    SyncedPrefix keys = SyncedPrefix.read(response, prefix);
     if (keys.filtered()) {
       throw new CommandError("The token may not read all keys under \"" + prefix + "\"");
     }
@@ -149,18 +161,25 @@ public final class FolderWatch {
     // write: as one, it would give a rollout that has stopped a new canary.
     String version = version(files);
     if (last == null
+        || differ(cluster, named)
         || !last.version().equals(version)
         || !modifyIndexes.equals(keys.modifyIndexes())) {
       cursor.resultChanged();
       last = new Revision(version, index);
       modifyIndexes = keys.modifyIndexes();
     }
+    cluster = named.isEmpty() ? cluster : named;
     Revision retry =
         retried == null
             ? Revision.NONE
             : new Revision(
                 new String(retried, UTF_8).strip(), modifyIndexes.getOrDefault(RETRY_KEY, 0L));
-    return new Keys(last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index(), retry);
+    return new Keys(
+        last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index(), retry, named);
+  }
+
+  private static boolean differ(String former, String named) {
+    return !former.isEmpty() && !named.isEmpty() && !former.equals(named);
   }
 
   private static String version(SortedMap<String, byte[]> files) {

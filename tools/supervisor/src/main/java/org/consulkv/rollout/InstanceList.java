@@ -6,6 +6,7 @@ import java.util.List;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.TimelineHeader;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.watch.QueryCursor;
@@ -13,7 +14,8 @@ import org.consulkv.protocol.watch.QueryCursor;
 /// The instances of a service at one index.
 ///
 /// @param isFiltered whether there are instances that the token may not read
-public record InstanceList(List<Instance> instances, boolean isFiltered) {
+/// @param cluster the cluster and restore of its index; empty if the server does not say
+public record InstanceList(List<Instance> instances, boolean isFiltered, String cluster) {
 
   /// The time that a request may take beyond its wait. After it, the cluster counts as lost.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -37,10 +39,11 @@ public record InstanceList(List<Instance> instances, boolean isFiltered) {
   /// Asks for the leader's list: with `discovery_max_stale`, an agent would repeat the last one
   /// during an outage, and that time would count as baked.
   private static Request request(Transport client, String service) {
-    return client
-        .withTimeout(TIMEOUT)
-        .get("/v1/health/service/" + PercentEncoding.segment(service))
-        .param("leader", "");
+    return TimelineHeader.ask(
+        client
+            .withTimeout(TIMEOUT)
+            .get("/v1/health/service/" + PercentEncoding.segment(service))
+            .param("leader", ""));
   }
 
   private static InstanceList of(Response response) {
@@ -51,7 +54,9 @@ public record InstanceList(List<Instance> instances, boolean isFiltered) {
         instances.add(Instance.of(entry));
       }
       return new InstanceList(
-          instances, response.header("X-Consul-Results-Filtered-By-ACLs").equals("true"));
+          instances,
+          response.header("X-Consul-Results-Filtered-By-ACLs").equals("true"),
+          TimelineHeader.of(response));
     }
   }
 }

@@ -70,6 +70,9 @@ public final class ViewReads {
       return false;
     }
 
+    /// Reports the timeline of the view, before a result from it.
+    default void usesTimeline(long id) {}
+
     void answer(ViewAnswer<Indexed<R>> result);
 
     void fail(RuntimeException failure);
@@ -264,6 +267,7 @@ public final class ViewReads {
           throw NoViewException.outage("no server answers");
         }
         View<E> view = found.value();
+        receiver.usesTimeline(view.position().timeline());
         if (view.index() < options.minIndex()) {
           throw NoViewException.refused("the reader has seen a later state");
         }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.Traceparent;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Headers;
 import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -22,7 +23,8 @@ final class ForwardedHeaders {
           "Cache-Control",
           "X-Forwarded-For",
           "X-Consul-Namespace",
-          "X-Consul-Partition");
+          "X-Consul-Partition",
+          Headers.WANTS_TIMELINE.toString());
 
   private ForwardedHeaders() {}
 

@@ -29,6 +29,7 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
   private final ReadOptions options;
   private final ResponseSettings settings;
   private final boolean hasToken;
+  private final boolean wantsTimeline;
 
   /// Null once the query waits.
   private @Nullable ApiRequest request;
@@ -44,6 +45,7 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
     this.options = options;
     settings = request.head().settings();
     hasToken = request.passes().hasToken();
+    wantsTimeline = ReadHandler.wantsTimeline(request);
   }
 
   @Override
@@ -56,6 +58,9 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
             options.answered(freshness),
             result,
             hasToken);
+    if (wantsTimeline) {
+      reading.addTimeline(reply);
+    }
     exchange.send(found.addSharedTo(reply, exchange.allocator()));
   }
 

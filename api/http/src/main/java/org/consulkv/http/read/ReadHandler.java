@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.cache.view.ViewReads;
 import org.consulkv.http.listener.PendingResponse;
@@ -42,6 +43,7 @@ public final class ReadHandler {
   private static final int COMPILED_BYTES = 16;
 
   private final Supplier<ReplicaStatus.Contact> contact;
+  private final LongSupplier timeline;
   private final Optional<ServerTokens> permissions;
   private final WaitTimes times;
   private final Function<Duration, Optional<Duration>> serverLimit;
@@ -55,10 +57,12 @@ public final class ReadHandler {
       new CachedReadHistory(() -> HeapShare.RESPONSES.bytes() / 8);
 
   /// @param contact reports when this agent last heard from the leader
+  /// @param timeline the id of that of this server's state; 0 without one
   /// @param permissions empty on a client agent
   /// @param serverLimit the time after which servers end a query that requests a given wait
   public ReadHandler(
       Supplier<ReplicaStatus.Contact> contact,
+      LongSupplier timeline,
       Optional<ServerTokens> permissions,
       WaitTimes times,
       Function<Duration, Optional<Duration>> serverLimit,
@@ -67,6 +71,7 @@ public final class ReadHandler {
     this.views = views;
     this.serverLimit = serverLimit;
     this.contact = contact;
+    this.timeline = timeline;
     this.permissions = permissions;
     this.queries = queries;
     this.times = times;
@@ -283,6 +288,9 @@ public final class ReadHandler {
                 answered(options, freshness),
                 result,
                 found.isFiltered() && request.passes().hasToken());
+        if (wantsTimeline(request)) {
+          addTimeline(reply);
+        }
         request.send(found.addTo(reply, request.exchange().allocator()));
       } catch (RuntimeException failure) {
         fail(failure);
@@ -358,6 +366,22 @@ public final class ReadHandler {
       reply.header(Headers.CONSISTENCY, options.effective());
     }
     return reply;
+  }
+
+  static boolean wantsTimeline(ApiRequest request) {
+    return !request.header(Headers.WANTS_TIMELINE).isEmpty();
+  }
+
+  /// For a result from this server's state. A restore since the evaluation does no harm, because it
+  /// lowers no index.
+  void addTimeline(Response reply) {
+    addTimeline(reply, timeline.getAsLong());
+  }
+
+  static void addTimeline(Response reply, long id) {
+    if (id != 0) {
+      reply.header(Headers.TIMELINE, Long.toHexString(id));
+    }
   }
 
   /// Adds the headers with the index and the state of the leader, and those of [#cacheHeaders].

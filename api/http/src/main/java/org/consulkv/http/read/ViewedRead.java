@@ -42,6 +42,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   private final ReadOptions options;
   private final QueryOptions query;
   private ParkedQuery wait = ParkedQuery.ANSWERED;
+  private long timeline;
 
   ViewedRead(ReadHandler reading, ApiRequest request, ReadOptions options, QueryOptions query) {
     this.reading = reading;
@@ -144,6 +145,11 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   }
 
   @Override
+  public void usesTimeline(long id) {
+    timeline = id;
+  }
+
+  @Override
   public void answer(ViewAnswer<Indexed<ReadResult<T>>> answer) {
     ReadResult<T> found = answer.value().value();
     Response reply =
@@ -153,6 +159,9 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
             options.answered(answer),
             answer.value(),
             request.passes().hasToken());
+    if (ReadHandler.wantsTimeline(request)) {
+      ReadHandler.addTimeline(reply, timeline);
+    }
     ByteBufAllocator allocator = request.exchange().allocator();
     request.send(
         options.blocks() ? found.addSharedTo(reply, allocator) : found.addTo(reply, allocator));

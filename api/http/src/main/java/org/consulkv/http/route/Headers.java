@@ -13,6 +13,12 @@ public final class Headers {
   /// The request header with the token.
   public static final AsciiString TOKEN = AsciiString.cached("X-Consul-Token");
 
+  /// The request header that asks for [#TIMELINE].
+  public static final AsciiString WANTS_TIMELINE = AsciiString.cached("X-Consul-Timeline");
+
+  /// Names the cluster and restore to which the index of a read belongs.
+  public static final HeaderName TIMELINE = HeaderName.of("X-Consul-Timeline");
+
   public static final HeaderName KNOWN_LEADER = HeaderName.of("X-Consul-Knownleader");
   public static final HeaderName LAST_CONTACT = HeaderName.of("X-Consul-Lastcontact");
   public static final HeaderName CONSISTENCY = HeaderName.of("X-Consul-Effective-Consistency");
