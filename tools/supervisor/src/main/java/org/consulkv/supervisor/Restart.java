@@ -113,7 +113,7 @@ public final class Restart {
             .allMatch(it -> Instance.isMaintenance(it) || !it.text("Status").equals("critical"));
     if ((passes && hasPassed) || isOverdue()) {
       if (checks.stream().anyMatch(Instance::isRestart)) {
-        registration.setMaintenance(false, "");
+        registration.setMaintenance(false, RestartReason.TEXT);
       }
       drains = false;
     }

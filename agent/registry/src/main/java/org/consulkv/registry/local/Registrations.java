@@ -432,10 +432,14 @@ public final class Registrations {
   }
 
   private void maintain(boolean enable, LocalCheck check) {
+    if (!Maintenance.changes(
+        state.check(check.id()).map(LocalCheck::check), enable, check.check())) {
+      return;
+    }
     if (!enable) {
       deregisterCheck(
           check.id(), check.token().equals(LocalCheck.FROM_LEADER) ? "" : check.token());
-    } else if (state.check(check.id()).isEmpty()) {
+    } else {
       budget.admit(check);
       if (files != null) {
         files.save(check);

@@ -135,6 +135,25 @@ class SavedStateTest {
   }
 
   @Test
+  void theMaintenanceOfAnOperatorOutlastsThatOfARestart() {
+    SimulatedAgent before = agent();
+    String id = Check.SERVICE_MAINTENANCE + "web";
+    before.service("{\"Name\":\"web\"}");
+    before.registrations.maintainService("web", true, RestartReason.TEXT, "");
+    before.registrations.maintainService("web", false, RestartReason.TEXT, "");
+    assertThat(before.state.check(id)).isEmpty();
+
+    before.registrations.maintainService("web", true, RestartReason.TEXT, "");
+    before.registrations.maintainService("web", true, "repair", "");
+    before.registrations.maintainService("web", true, RestartReason.TEXT, "");
+    before.registrations.maintainService("web", false, RestartReason.TEXT, "");
+
+    Check check = restarted(Definitions.NONE).state.check(id).orElseThrow().check();
+    assertThat(check.notes()).isEqualTo("repair");
+    assertThat(check.type()).isEqualTo("maintenance");
+  }
+
+  @Test
   void prefersTheConfigurationToSavedServices() {
     agent().service("{\"Name\":\"web\",\"Port\":1}");
     var definitions =

@@ -196,6 +196,8 @@ public final class ServiceRegistration {
     return checks.names().stream().map(checks::object).toList();
   }
 
+  /// With the reason of a restart, it neither replaces nor ends the maintenance of an operator,
+  /// unless the agent is of release 2.2 or of Consul.
   public void setMaintenance(boolean isOn, String reason) {
     Request request =
         limited()

@@ -1,13 +1,16 @@
 package org.consulkv.server.discovery.catalog;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.server.discovery.conflict.InstanceHolders;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.RetryableAction;
@@ -15,17 +18,24 @@ import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogOutcome;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.txn.CatalogVerb;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
 import org.jspecify.annotations.Nullable;
 
 /// Maintenance mode of any node or instance in the catalog.
@@ -61,6 +71,23 @@ public final class Maintenance {
         Check.Definition.NONE,
         0,
         0);
+  }
+
+  /// Whether a request changes the maintenance mode, on an agent or in the catalog. The first
+  /// reason is kept, except that an operator's replaces that of a [restart][RestartReason]. A
+  /// request with the reason of a restart ends only the maintenance of a restart.
+  ///
+  /// @param requested the [#check] with the reason of the request
+  public static boolean changes(Optional<Check> stored, boolean enable, Check requested) {
+    if (enable) {
+      return stored.isEmpty() || (isRestart(stored.get()) && !isRestart(requested));
+    }
+    return !isRestart(requested) || stored.filter(Maintenance::isRestart).isPresent();
+  }
+
+  /// Release 2.2 has stored such checks without their type.
+  private static boolean isRestart(Check check) {
+    return !check.serviceId().isEmpty() && RestartReason.matches(check.notes());
   }
 
   /// An authorized change for an agent.
@@ -107,6 +134,11 @@ public final class Maintenance {
     @Override
     public void requireSuccess(Outcome outcome) {
       CatalogWrites.requireApplied(outcome);
+      if (outcome instanceof TxnOutcome.RolledBack) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "Nothing was changed: another request has just changed the instance. Try again");
+      }
     }
 
     @Override
@@ -182,8 +214,11 @@ public final class Maintenance {
           .thenCompose(_ -> write(context, check));
     }
 
-    /// Keeps the first reason, as agents do.
     private CompletableFuture<Void> write(Context context, Check check) {
+      if (isRestart(check)) {
+        return CommandProposer.untilOwnersHold(() -> proposeForRestart(context, check))
+            .thenAccept(this::requireSuccess);
+      }
       Snapshot state = context.store().snapshot();
       if (!enable) {
         // The owner in the command stands for the permission, also if the check is gone already.
@@ -192,16 +227,42 @@ public final class Maintenance {
                 new CatalogCommand.Deregister(check.node(), "", check.id(), check.serviceName()))
             .thenAccept(CatalogWrites::requireApplied);
       }
-      var id = new NodeScopedId(check.node(), check.id());
-      if (state
-          .first(CatalogTables.CHECK_ID, id, WatchSet.NONE)
-          .filter(known -> known.status().equals(Check.CRITICAL))
-          .isPresent()) {
-        return CompletableFuture.completedFuture(null);
+      return changes(stored(state, check), true, check)
+          ? new CatalogWrites.Change(registration(state, check), false).run(context)
+          : CompletableFuture.completedFuture(null);
+    }
+
+    /// The change of an operator may be in the log and not yet in the state, so the command applies
+    /// only if the check is still absent, or still has its index.
+    private CompletableFuture<Outcome> proposeForRestart(Context context, Check check) {
+      Snapshot state = context.store().snapshot();
+      Optional<Check> stored = stored(state, check);
+      if (!changes(stored, enable, check)) {
+        return CompletableFuture.completedFuture(CatalogOutcome.DONE);
       }
-      var register =
-          new CatalogCommand.Register(requireNode(state), true, Optional.empty(), List.of(check));
-      return new CatalogWrites.Change(register, false).run(context);
+      var access = new CatalogWriteAccess(context.caller().authorizer(), state);
+      context.caller().require(access.toWrite(check.node(), check));
+      Set<Ownership> owners = new LinkedHashSet<>(access.owners());
+      owners.add(Ownership.of(state, Ownership.Kind.CHECK, check.node(), check.id()));
+      Command command =
+          enable
+              ? RegistrationValidator.checked(registration(state, check))
+              : new TxnCommand(
+                  List.of(new TxnOp.CheckOp(CatalogVerb.DELETE_CAS, stored.orElseThrow())));
+      return context
+          .proposer()
+          .propose(command, context.caller().id(), CommandProposer.NO_AUTHOR, List.copyOf(owners));
+    }
+
+    private static Optional<Check> stored(Snapshot state, Check check) {
+      return state
+          .first(CatalogTables.CHECK_ID, new NodeScopedId(check.node(), check.id()), WatchSet.NONE)
+          .filter(known -> known.status().equals(Check.CRITICAL));
+    }
+
+    private CatalogCommand.Register registration(Snapshot state, Check check) {
+      return new CatalogCommand.Register(
+          requireNode(state), true, Optional.empty(), List.of(check));
     }
 
     private Node requireNode(Snapshot state) {
