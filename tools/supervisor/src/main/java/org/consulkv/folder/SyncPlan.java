@@ -1,6 +1,8 @@
 package org.consulkv.folder;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -9,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.process.Output;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The changes that make a target equal to a source. Either may be files or keys.
 ///
@@ -51,20 +54,48 @@ public record SyncPlan(
     return writes.isEmpty() && deletions.isEmpty();
   }
 
+  /// The names that are written or deleted.
+  public SortedSet<String> names() {
+    SortedSet<String> names = new TreeSet<>(deletions);
+    names.addAll(writes.keySet());
+    return names;
+  }
+
+  /// Returns the plan with the fields and words of the preview of a rollback.
+  ///
+  /// @param values whether to add the lines that differ
+  public JsonObject toJson(String folder, long index, boolean values) {
+    List<JsonObject> changes = new ArrayList<>();
+    for (String name : names()) {
+      String kind =
+          deletions.contains(name) ? "deleted" : before.containsKey(name) ? "updated" : "created";
+      JsonObject change = new JsonObject().put("Key", folder + name).put("Change", kind);
+      changes.add(values ? change.put("Diff", diff(name)) : change);
+    }
+    return new JsonObject()
+        .put("Index", index)
+        .put("Written", writes.size())
+        .put("Deleted", deletions.size())
+        .put("Kept", kept)
+        .put("Changes", changes);
+  }
+
+  private List<String> diff(String name) {
+    byte[] none = {};
+    return LineDiff.ofValues(before.getOrDefault(name, none), writes.getOrDefault(name, none));
+  }
+
   /// Prints a line for each change.
   ///
   /// @param folder precedes each name
   /// @param values whether to print the lines that differ, too
   public void print(String folder, boolean values, Output output) {
-    SortedSet<String> names = new TreeSet<>(deletions);
-    names.addAll(writes.keySet());
-    for (String name : names) {
+    for (String name : names()) {
       String verb =
           deletions.contains(name) ? "delete" : before.containsKey(name) ? "change" : "create";
       output.print(verb + " " + Quoting.printable(folder + name));
       if (values) {
-        byte[] none = {};
-        LineDiff.ofValues(before.getOrDefault(name, none), writes.getOrDefault(name, none))
+        diff(name)
             .forEach(line -> output.print("  " + Quoting.printable(line.replace("\t", "  "))));
       }
     }

@@ -93,13 +93,16 @@ public record SyncedPrefix(
   public long apply(
       Transport client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
     return tryApply(client, plan, expectedIndex, message, breaksLocks)
-        .orElseThrow(() ->
-            new CommandError(
-                "Error! Keys under \""
-                    + prefix
-                    + "\" have changed since index "
-                    + expectedIndex
-                    + ". Nothing was written; make a new plan."));
+        .orElseThrow(() -> changedSince(expectedIndex));
+  }
+
+  public CommandError changedSince(String expectedIndex) {
+    return new CommandError(
+        "Error! Keys under \""
+            + prefix
+            + "\" have changed since index "
+            + expectedIndex
+            + ". Nothing was written; make a new plan.");
   }
 
   /// As [#apply], but returns empty if a key has changed.

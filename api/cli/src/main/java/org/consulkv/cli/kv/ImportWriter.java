@@ -41,7 +41,7 @@ final class ImportWriter {
   private long batchBytes;
 
   /// @param inPath whether to write it by the path of a URL if it is written alone
-  private record Entry(
+  record Entry(
       String key,
       boolean inPath,
       GoBase64 value,
@@ -67,11 +67,11 @@ final class ImportWriter {
     this.batchKeys = keys > MAX_SINGLE_KEYS && KvWrite.fitsInPath(prefix) ? BATCH_KEYS : 1;
   }
 
-  /// Writes an entry of an export, at the latest by [#flush].
+  /// Decodes an entry of an export.
   ///
   /// @param binding null to keep the checks of an existing key
-  /// @throws CommandError if this or an earlier one fails
-  void write(JsonObject entry, @Nullable JsonObject binding) {
+  /// @throws CommandError if it is malformed, after the earlier ones are written
+  Entry decode(JsonObject entry, @Nullable JsonObject binding) {
     String name = JsonObject.textOf(entry.find("key"));
     GoBase64 value =
         GoBase64.decode(JsonObject.textOf(entry.find("value")).getBytes(StandardCharsets.UTF_8));
@@ -86,14 +86,22 @@ final class ImportWriter {
     // An export may contain keys such as "/a", which only transactions can create.
     boolean inPath = binding == null && (!KvWrite.fitsInPath(prefix) || KvWrite.fitsInPath(name));
     long flags = entry.find("flags") instanceof JsonNumber number ? number.toLong() : 0;
+    return new Entry(key, inPath, value, flags, JsonObject.textOf(entry.find("ttl")), binding);
+  }
+
+  /// Writes an entry, at the latest by [#flush].
+  ///
+  /// @throws CommandError if this or an earlier one fails
+  void write(Entry entry) {
+    JsonObject binding = entry.binding();
     long bytes =
-        (long) key.length()
-            + value.bytes().length()
+        (long) entry.key().length()
+            + entry.value().bytes().length()
             + (binding == null ? 0 : JsonWriter.compact(binding).length());
     if (batchBytes + bytes > BATCH_BYTES) {
       flush();
     }
-    batch.add(new Entry(key, inPath, value, flags, JsonObject.textOf(entry.find("ttl")), binding));
+    batch.add(entry);
     batchBytes += bytes;
     if (batch.size() == batchKeys) {
       flush();

@@ -1,6 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
+import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
@@ -11,6 +12,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.folder.KvPair;
 import org.consulkv.folder.KvWrite;
+import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.ClientError;
@@ -28,6 +30,7 @@ public final class KvDelete extends ClientCommand {
       flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
   private final Flag message = MessageFlag.declare(flags);
+  private final GuardFlags guard = new GuardFlags(flags);
 
   public KvDelete() {
     super(RequestScope.NAMESPACE, "Error! Failed deleting");
@@ -48,7 +51,8 @@ public final class KvDelete extends ClientCommand {
         command deletes every key in the store, after the leader has saved a snapshot.
         A prefix is plain text: "app" includes apple/x, and "app/" does not. On a
         terminal, -recurse reports what it has deleted, and how to restore it.
-        """,
+        """
+            + GuardFlags.HELP,
         "consul kv delete app/color",
         "consul kv delete -recurse app/");
   }
@@ -61,6 +65,10 @@ public final class KvDelete extends ClientCommand {
       return terminal.fail(error);
     }
     failAs("Error! Did not delete " + (recurse.isOn() ? "prefix " : "key ") + key);
+    guard.validate();
+    if (guard.isSet()) {
+      return deleteGuarded(key, client, terminal);
+    }
     Request request = client.delete("/v1/kv/" + PercentEncoding.key(key));
     request.paramIf(message.isSet(), "message", message.text());
     int status =
@@ -76,6 +84,27 @@ public final class KvDelete extends ClientCommand {
     }
     KeyArgument.noteWildcard(key, terminal);
     return status;
+  }
+
+  private int deleteGuarded(String key, Client client, Terminal terminal) {
+    if (key.isEmpty()) {
+      return terminal.fail("Error! -guard needs a prefix that is not empty");
+    }
+    SyncedPrefix keys = KeyEdits.read(client, key, "", name -> recurse.isOn() || name.isEmpty());
+    if (keys.filtered() && recurse.isOn()) {
+      throw KeyEdits.hiddenKeys(key, "-recurse");
+    }
+    if (keys.filtered() && keys.values().isEmpty()) {
+      // Fails if the key is hidden, and not missing.
+      KvPair.orExplained(client.get("/v1/kv/" + PercentEncoding.key(key)).send()).close();
+    }
+    if (cas.isOn()
+        && keys.modifyIndexes().values().stream().anyMatch(at -> at != modifyIndex.number())) {
+      return reportConflict(key, terminal);
+    }
+    long _ = KeyEdits.of(keys, Map.of(), Map.of()).guarded(guard, message.text(), client, terminal);
+    KeyArgument.noteWildcard(key, terminal);
+    return reportSuccess(key, terminal);
   }
 
   /// The hint is no complete command, which without `-datacenter` might delete other keys.
@@ -132,26 +161,31 @@ public final class KvDelete extends ClientCommand {
     try (Response response = request.param("recurse", "").sendOk()) {
       note = new SafetySnapshotNote(response);
     }
-    terminal.print("Success! Deleted keys with prefix: " + prefix);
+    int status = reportSuccess(prefix, terminal);
     if (report != null) {
       report.print(flags, terminal, note.isSaved());
     }
     if (prefix.isEmpty()) {
       note.printAfterDelete(terminal);
     }
-    return ExitCode.OK;
+    return status;
   }
 
   private int delete(Request request, String key, Terminal terminal) {
     if (cas.isOn()) {
       request.param("cas", Long.toUnsignedString(modifyIndex.number()));
     }
-    if (!KvWrite.send(request)) {
-      terminal.error("Error! Did not delete key " + key + ": CAS failed");
-      terminal.hint(KvWrite.CAS_HINT);
-      return ExitCode.FAILED;
-    }
-    terminal.print("Success! Deleted key: " + key);
+    return KvWrite.send(request) ? reportSuccess(key, terminal) : reportConflict(key, terminal);
+  }
+
+  private static int reportConflict(String key, Terminal terminal) {
+    terminal.error("Error! Did not delete key " + key + ": CAS failed");
+    terminal.hint(KvWrite.CAS_HINT);
+    return ExitCode.FAILED;
+  }
+
+  private int reportSuccess(String key, Terminal terminal) {
+    terminal.print("Success! Deleted " + (recurse.isOn() ? "keys with prefix: " : "key: ") + key);
     return ExitCode.OK;
   }
 }

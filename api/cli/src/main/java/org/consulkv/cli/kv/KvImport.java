@@ -31,6 +31,7 @@ public final class KvImport extends ClientCommand {
   private final Flag foreignChecks =
       flags.string(
           "foreign-checks", "ACTION", "For key checks that run on other nodes: adopt or drop");
+  private final GuardFlags guard = new GuardFlags(flags);
 
   public KvImport() {
     super(RequestScope.NAMESPACE, "Error! Failed writing data");
@@ -49,7 +50,10 @@ public final class KvImport extends ClientCommand {
         Health checks are restored too. If a key's own check belongs to a different
         node, nothing is written unless you specify -foreign-checks: adopt moves it to
         this agent, and drop omits it. A key without checks counts as passing.
-        """,
+
+        With -guard, all keys are written at once, and none may have a TTL or checks.
+        """
+            + GuardFlags.HELP,
         "consul kv import @app.json",
         "consul kv export app/ | consul kv import -prefix=copy -");
   }
@@ -60,6 +64,8 @@ public final class KvImport extends ClientCommand {
       return terminal.fail("Error! Missing DATA argument");
     }
     refuseSecondArgument(arguments);
+    guard.validate();
+    var guarded = new GuardedImport();
     var bindings = new ImportedBindings(client, foreignChecks.text());
     try (Progress progress = terminal.progress();
         InputData data = InputData.of(arguments.get(0), terminal, progress)) {
@@ -73,10 +79,14 @@ public final class KvImport extends ClientCommand {
         if (!(entries.next() instanceof JsonObject entry && isEntry(entry))) {
           throw new JsonError(EXPECTED); // the file was changed meanwhile
         }
-        writer.write(entry, bindings.of(entry));
+        ImportWriter.Entry decoded = writer.decode(entry, bindings.of(entry));
+        if (guard.isSet()) {
+          guarded.add(decoded);
+        } else {
+          writer.write(decoded);
+        }
       }
       writer.flush();
-      return ExitCode.OK;
     } catch (JsonError e) {
       terminal.error("Cannot unmarshal data: " + e.text());
       explainData(arguments.getFirst(), terminal);
@@ -84,6 +94,8 @@ public final class KvImport extends ClientCommand {
     } catch (IOException | UncheckedIOException e) {
       return terminal.fail("Error! Failed to read file: " + e.getMessage());
     }
+    guarded.write(guard, client, terminal);
+    return ExitCode.OK;
   }
 
   /// The argument may be the name of a file, or the data may be settings instead of an export.

@@ -11,8 +11,11 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.folder.SyncPlan;
+import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.guard.KvCommandLines;
 import org.consulkv.process.ExitCode;
+import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -28,6 +31,10 @@ public final class KvRollback extends ClientCommand {
       flags.string(
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
   private final Flag recurse = flags.toggle("recurse", "Restores all keys that start with KEY");
+  private final Flag exclude =
+      flags.list(
+          "exclude", "GLOB", "With -recurse, keeps the keys with this name or relative path");
+  private final GuardFlags guard = new GuardFlags(flags);
   private final LossFlags losses = new LossFlags(flags);
   private final Flag message = MessageFlag.declare(flags);
   private final OutputFormat format = outputFormat();
@@ -54,10 +61,12 @@ public final class KvRollback extends ClientCommand {
 
         A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
         The servers need kv_history, which -dev enables.
-        """,
+        """
+            + GuardFlags.HELP,
         "consul kv rollback app/color",
         "consul kv rollback -at=42 app/color",
         "consul kv rollback -recurse -at=10m -dry-run app/",
+        "consul kv rollback -recurse -at=10m -exclude=secrets -guard=web app/",
         "consul kv rollback -recurse -at=2026-01-31T08:00:00Z app/");
   }
 
@@ -70,19 +79,66 @@ public final class KvRollback extends ClientCommand {
     if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
       return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
     }
-    String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
+    if (exclude.isSet() && !(recurse.isOn() && (key.isEmpty() || key.endsWith("/")))) {
+      return terminal.fail("Error! -exclude needs -recurse, and a KEY that ends with a slash");
+    }
+    if (exclude.all().contains("")) {
+      return terminal.fail("Error! -exclude needs a name");
+    }
+    guard.validate("break-locks");
     boolean planOnly = dryRun.isOn() || !at.isSet();
     losses.requireNamed(key, !planOnly);
-    String point =
-        at.isSet() ? at.text() : Long.toString(LastChange.index(client, key, recurse.isOn()) - 1);
+    var scope = new PlannedRollback.Scope(key, recurse.isOn(), exclude.all());
+    String point = at.isSet() ? at.text() : Long.toString(lastChange(scope, client) - 1);
+    message.setUsed(!planOnly);
+    JsonObject result;
+    if (exclude.isSet() || guard.isSet()) {
+      PlannedRollback planned = PlannedRollback.read(client, scope, point);
+      result = planOnly ? planned.preview() : apply(planned, client, terminal);
+    } else {
+      result = askServer(key, point, planOnly, client);
+    }
+    return report(result, key, planOnly, terminal);
+  }
+
+  private long lastChange(PlannedRollback.Scope scope, Client client) {
+    return exclude.isSet()
+        ? LastChange.index(client, scope.key(), scope.names())
+        : LastChange.index(client, scope.key(), scope.recurse());
+  }
+
+  private JsonObject apply(PlannedRollback planned, Client client, Terminal terminal) {
+    if (index.isSet()) {
+      planned.requireUnchangedSince(index.text());
+    }
+    SyncedPrefix keys = planned.edits().keys();
+    SyncPlan plan = planned.edits().plan();
+    long written;
+    if (guard.isSet()) {
+      written = planned.edits().guarded(guard, message.text(), client, terminal);
+    } else if (plan.isEmpty()) {
+      written = Long.parseLong(keys.index());
+    } else {
+      written = keys.apply(client, plan, keys.index(), message.text(), losses.breaksLocks());
+    }
+    return new JsonObject()
+        .put("Index", written)
+        .put("Written", plan.writes().size())
+        .put("Deleted", plan.deletions().size());
+  }
+
+  private JsonObject askServer(String key, String point, boolean planOnly, Client client) {
+    String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
     Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
     request.paramIf(index.isSet(), "cas", index.text());
     request.paramIf(recurse.isOn(), "recurse", "");
     request.paramIf(key.isEmpty() && !planOnly, "all", "");
     request.paramIf(losses.breaksLocks() && !planOnly, "break-locks", "");
-    message.setUsed(!planOnly);
     request.paramIf(message.isSet() && !planOnly, "message", message.text());
-    JsonObject result = request.sendOk().requiredObject();
+    return request.sendOk().requiredObject();
+  }
+
+  private int report(JsonObject result, String key, boolean planOnly, Terminal terminal) {
     if (format.printed(result, terminal)) {
       return planOnly && !result.objects("Changes").isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
     }
@@ -142,9 +198,20 @@ public final class KvRollback extends ClientCommand {
         at.isSet()
             ? "To apply it, use " + options + (key.isEmpty() ? " -all" : "")
             : "Nothing was changed. To apply the plan, "
-                + commandLines(flags)
-                    .rollback(recurse.isOn() ? "-recurse " + options : options, key));
+                + commandLines(flags).rollback(repeatedOptions() + options, key));
     return ExitCode.NO_MATCH;
+  }
+
+  /// Returns the options without which the suggested command would do something else.
+  private String repeatedOptions() {
+    var options = new StringBuilder(recurse.isOn() ? "-recurse " : "");
+    for (FlagSet.Given given : flags.given()) {
+      String name = given.flag().name();
+      if (name.matches("exclude|guard.*|bake")) {
+        options.append(ShellWords.quote("-" + name + "=" + given.value())).append(' ');
+      }
+    }
+    return options.toString();
   }
 
   /// Returns commands that repeat the options that select the keys and the cluster.

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.DirectoryReader;
@@ -58,6 +59,7 @@ public final class KvSync extends ClientCommand {
   private final Flag index =
       flags.string(
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
+  private final OutputFormat format = outputFormat();
 
   public KvSync() {
     super(RequestScope.NAMESPACE, "Error! Failed syncing");
@@ -104,6 +106,9 @@ public final class KvSync extends ClientCommand {
     }
     if (toFiles.isOn() && losses.breaksLocks()) {
       return terminal.fail("Error! -to-files changes no key, so it excludes -break-locks");
+    }
+    if (format.isJson() && (!dryRun.isOn() || toFiles.isOn())) {
+      return terminal.fail("Error! -format=json needs -dry-run, and excludes -to-files");
     }
     guard.validate("to-files", "break-locks");
     requireOptionsOfWatch();
@@ -176,6 +181,11 @@ public final class KvSync extends ClientCommand {
             files.values(),
             keys.values(),
             name -> exclusions.contains(name) || files.isOfExcludedFile(name));
+    if (format.isJson()) {
+      OutputFormat.printJson(
+          plan.toJson(prefix, Long.parseLong(keys.index()), diff.isOn()), terminal);
+      return plan.isEmpty() ? ExitCode.OK : ExitCode.NO_MATCH;
+    }
     print(plan, prefix, terminal);
     if (dryRun.isOn() || plan.isEmpty()) {
       return unapplied(plan, keys, terminal);
@@ -214,11 +224,11 @@ public final class KvSync extends ClientCommand {
   private SyncedPrefix read(Client client, String prefix, Terminal terminal) {
     SyncedPrefix keys = SyncedPrefix.read(client, prefix);
     if (keys.filtered()) {
-      String problem = "The token may not read all keys under \"" + prefix + "\"";
-      if (prune.isOn()) {
-        throw new CommandError("Error! " + problem + ", which -prune needs");
+      if (prune.isOn()
+          && (toFiles.isOn() || !ExcludedKeys.areHidden(client, prefix, exclude.all()))) {
+        throw KeyEdits.hiddenKeys(prefix, "-prune");
       }
-      terminal.error("Warning! " + problem);
+      terminal.error("Warning! The token may not read all keys under \"" + prefix + "\"");
     }
     return keys;
   }

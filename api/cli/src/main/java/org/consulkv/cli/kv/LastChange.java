@@ -1,5 +1,6 @@
 package org.consulkv.cli.kv;
 
+import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.folder.KvPair;
@@ -25,7 +26,29 @@ final class LastChange {
         return version.number("Index");
       }
     }
-    throw new CommandError(
+    throw noChange(key, recurse);
+  }
+
+  /// Returns the index of the last change of a selected key among the recent ones of a folder.
+  ///
+  /// @param selected tests a name without the prefix
+  static long index(Client client, String folder, Predicate<String> selected) {
+    Request request =
+        client.get("/v1/kv-history/" + PercentEncoding.key(folder)).param("recurse", "");
+    try (Response response = KvPair.orExplained(request.send())) {
+      for (var versions = KvPair.elements(response); versions.hasNext(); ) {
+        if (versions.next() instanceof JsonObject version
+            && !version.text("Time").isEmpty()
+            && selected.test(version.text("Key").substring(folder.length()))) {
+          return version.number("Index");
+        }
+      }
+    }
+    throw noChange(folder, true);
+  }
+
+  private static CommandError noChange(String key, boolean recurse) {
+    return new CommandError(
         "Error! The history has no change of "
             + Quoting.go(key)
             + "\nCheck the name with \"consul kv ls\""

@@ -1,0 +1,70 @@
+package org.consulkv.cli.kv;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.folder.KvWrite;
+import org.consulkv.folder.SyncPlan;
+import org.consulkv.folder.SyncedPrefix;
+import org.consulkv.guard.GuardedWrite;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.http.Request;
+
+/// A deletion, an import or a rollback in the form of a sync: one atomic check-and-set whose keys
+/// are known beforehand, so that a guard can undo it.
+record KeyEdits(SyncedPrefix keys, SyncPlan plan) {
+
+  /// Reads the selected keys, including those that mark a folder.
+  ///
+  /// @param point in the history; empty for the present
+  /// @param selected tests a name without the prefix
+  static SyncedPrefix read(Client client, String prefix, String point, Predicate<String> selected) {
+    if (!KvWrite.fitsInPath(prefix)) {
+      throw new CommandError(
+          "Error! The name must not start with a slash, or have a part that is empty, . or ..");
+    }
+    Request request = SyncedPrefix.request(client, prefix);
+    request.paramIfGiven("at", point);
+    return SyncedPrefix.read(
+        request.send(), prefix, pair -> selected.test(pair.key().substring(prefix.length())));
+  }
+
+  /// Gives the keys these values and flags, and deletes those that have none.
+  static KeyEdits of(SyncedPrefix keys, Map<String, byte[]> values, Map<String, Long> flags) {
+    SortedMap<String, byte[]> writes = new TreeMap<>(values);
+    writes
+        .keySet()
+        .removeIf(name ->
+            Arrays.equals(values.get(name), keys.values().get(name))
+                && flags.getOrDefault(name, 0L).equals(keys.flags().get(name)));
+    SortedSet<String> deletions = new TreeSet<>(keys.values().keySet());
+    deletions.removeAll(values.keySet());
+    return new KeyEdits(keys, new SyncPlan(keys.values(), writes, deletions, 0, flags));
+  }
+
+  static CommandError hiddenKeys(String prefix, String option) {
+    return new CommandError(
+        "Error! The token may not read all keys under "
+            + Quoting.go(prefix)
+            + ", which "
+            + option
+            + " needs",
+        List.of(
+            "Use a token that may. A sync or a rollback can also -exclude=PATH of that folder."));
+  }
+
+  /// Returns the index of the write when it has baked.
+  long guarded(GuardFlags guard, String message, Client client, Terminal terminal) {
+    return plan.isEmpty()
+        ? Long.parseLong(keys.index())
+        : guard.run(new GuardedWrite.OfFolder(keys, plan, keys.index(), message), client, terminal);
+  }
+}
