@@ -25,6 +25,7 @@ import org.consulkv.simulator.workload.Workload;
 import org.consulkv.simulator.workload.discovery.Discovery;
 import org.consulkv.simulator.workload.discovery.NodeChurn;
 import org.consulkv.simulator.workload.overload.Storm;
+import org.consulkv.simulator.workload.rollout.Rollouts;
 import org.consulkv.simulator.workload.watch.ActivityWatches;
 import org.consulkv.simulator.workload.watch.Revocations;
 import org.consulkv.simulator.workload.watch.SharedAlerts;
@@ -51,6 +52,7 @@ record Swarm(
         new ActivityWatches(),
         new SharedAlerts(),
         new Revocations(),
+        new Rollouts(),
         Storm.withFaults());
   }
 
@@ -71,9 +73,11 @@ record Swarm(
         new ClockJump());
   }
 
-  /// @param only the name of one; empty for all
+  /// @param only the name of one; empty for all but [Rollouts], which runs only by its name
   static List<Workload> workloads(String only) {
-    return allWorkloads().stream().filter(it -> only.isEmpty() || nameOf(it).equals(only)).toList();
+    return allWorkloads().stream()
+        .filter(it -> only.isEmpty() ? !(it instanceof Rollouts) : nameOf(it).equals(only))
+        .toList();
   }
 
   /// @param only as for [#workloads(String)]

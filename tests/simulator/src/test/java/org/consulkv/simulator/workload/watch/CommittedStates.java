@@ -7,6 +7,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consulkv.ports.Invariant;
 import org.consulkv.server.Server;
@@ -21,7 +22,7 @@ import org.consulkv.state.store.Store;
 /// States are named by their index, which counts commands and jumps at a restore.
 ///
 /// Threading: confined to the simulation's thread.
-final class CommittedStates {
+public final class CommittedStates {
   private final NavigableMap<Long, Snapshot> states = new TreeMap<>();
 
   /// The index of the latest state at each time of a commit.
@@ -32,15 +33,11 @@ final class CommittedStates {
 
   CommittedStates(SimulatedCluster cluster) {
     this.cluster = cluster;
-    var store = new Store();
-    states.put(0L, store.snapshot());
-    cluster
-        .logs()
-        .observeCommits((command, term) -> {
+    states.put(0L, new Store().snapshot());
+    observe(
+        cluster,
+        state -> {
           noteApplied();
-          store.enterTerm(term);
-          var _ = store.apply(List.of(command));
-          Snapshot state = store.snapshot();
           if (state.index() > latest()) {
             Invariant.check(
                 state.index() == latest() + 1 || state.index() == state.restoreIndex(),
@@ -49,6 +46,18 @@ final class CommittedStates {
             states.put(state.index(), state);
             byTime.put(cluster.world().nowNanos(), state.index());
           }
+        });
+  }
+
+  /// Shows the state after each command, from the first, at the time of its commit.
+  public static void observe(SimulatedCluster cluster, Consumer<Snapshot> observer) {
+    var store = new Store();
+    cluster
+        .logs()
+        .observeCommits((command, term) -> {
+          store.enterTerm(term);
+          var _ = store.apply(List.of(command));
+          observer.accept(store.snapshot());
         });
   }
 
