@@ -75,11 +75,7 @@ class PublicApiTest {
     Path signatures = Repository.module(library).resolve("api.sig");
     String name = packageOf(library);
     String classPath =
-        copyForSigTest(
-                Stream.concat(LIBRARIES.stream(), Stream.of("protocol"))
-                    .map(Repository::module)
-                    .map(Repository::classes)
-                    .toList())
+        copyForSigTest(LIBRARIES.stream().map(Repository::module).map(Repository::classes).toList())
             + File.pathSeparator
             + System.getProperty("java.class.path");
     if (Boolean.getBoolean("api.record")) {
