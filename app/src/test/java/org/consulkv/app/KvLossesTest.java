@@ -82,7 +82,7 @@ class KvLossesTest {
     agent.put("/v1/kv/app/.lock", "{\"Limit\":1,\"Holders\":{\"" + session + "\":true}}");
     assertThat(agent.consul("kv", "rollback", at, "app/.lock")).startsWith("1 ");
     assertThat(sync("-prune", "-hidden", "-exclude=contender", files.toString(), "app/"))
-        .startsWith("1 ");
+        .contains("1 created, 0 changed, 0 deleted");
     assertThat(agent.consul("kv", "get", "app/.lock")).contains(session);
 
     agent.put("/v1/session/destroy/" + session, "");

@@ -27,20 +27,30 @@ import org.consulkv.process.CommandError;
 public final class DirectoryUpdate {
   private static final int MAX_PART_BYTES = 255;
   private static final int SETGID = 1 << 10;
+  private static final int OWNER_WRITE = 0b010_000_000;
   private static final String OWNER = "unix:uid";
   private static final String GROUP = "unix:gid";
 
   private final Path root;
+  private final int fileMode;
   private final Map<String, byte[]> writes;
   private final Set<String> deletions;
 
-  /// Checks the update, and changes nothing.
-  ///
-  /// @param deletions names from [DirectoryReader#target]
-  /// @throws CommandError if a name cannot be that of a file in the directory
+  /// An update whose new files only the owner may read.
   public DirectoryUpdate(Path root, Map<String, byte[]> writes, Set<String> deletions)
       throws IOException {
+    this(root, writes, deletions, 0b110_000_000);
+  }
+
+  /// Checks the update, and changes nothing.
+  ///
+  /// @param fileMode the permissions of new files. Their readers may also list new folders.
+  /// @param deletions names from [DirectoryReader#target]
+  /// @throws CommandError if a name cannot be that of a file in the directory
+  public DirectoryUpdate(Path root, Map<String, byte[]> writes, Set<String> deletions, int fileMode)
+      throws IOException {
     this.root = root;
+    this.fileMode = fileMode;
     this.writes = writes;
     this.deletions = deletions;
     for (String name : writes.keySet()) {
@@ -89,7 +99,7 @@ public final class DirectoryUpdate {
   /// Prepares all files before it replaces the first, so that a full disk changes nothing. Each
   /// file is replaced atomically and keeps its owner, group and permissions.
   public void apply() throws IOException {
-    DurableFiles.createDirectories(root);
+    createRoot(root, fileMode);
     Path staging = Files.createTempDirectory(root, Exclusions.STAGING);
     try {
       for (Map.Entry<String, byte[]> write : writes.entrySet()) {
@@ -102,11 +112,52 @@ public final class DirectoryUpdate {
         if (Files.isDirectory(root.resolve(name), NOFOLLOW_LINKS)) {
           FileTrees.delete(root.resolve(name));
         }
-        DurableFiles.move(staging.resolve(name), root.resolve(name));
+        publish(staging.resolve(name), root.resolve(name));
       }
     } finally {
       FileTrees.delete(staging);
     }
+  }
+
+  private void publish(Path staged, Path file) throws IOException {
+    boolean isNew = !Files.isRegularFile(file, NOFOLLOW_LINKS);
+    createFolder(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    if (isNew) {
+      setMode(staged, fileMode | OWNER_WRITE); // needed to sync it
+    }
+    DurableFiles.move(staged, file);
+    if (isNew && (fileMode & OWNER_WRITE) == 0) {
+      setMode(file, fileMode);
+    }
+  }
+
+  private void createFolder(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      createFolder(Objects.requireNonNull(folder.getParent()));
+      createRoot(folder, fileMode);
+    }
+  }
+
+  /// Creates a missing directory for the readers of the files. Its parents follow the umask.
+  static void createRoot(Path root, int fileMode) throws IOException {
+    if (!Files.isDirectory(root)) {
+      DurableFiles.createDirectories(root);
+      setMode(root, fileMode);
+    }
+  }
+
+  /// Gives a file the mode, and lets its readers list a folder.
+  static void setMode(Path path, int fileMode) throws IOException {
+    if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return;
+    }
+    int mode = fileMode;
+    if (Files.isDirectory(path)) {
+      int readable = fileMode & 0b100_100_100;
+      int inherited = (int) Files.getAttribute(path, "unix:mode") & SETGID;
+      mode = inherited | 0b111_000_000 | readable | (readable >> 2);
+    }
+    Files.setAttribute(path, "unix:mode", mode);
   }
 
   private void prepare(Path staged, String name, byte[] value) throws IOException {

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.directory.Exclusions;
@@ -69,6 +69,7 @@ public final class FolderWatch {
   private String cluster = "";
 
   private String problem = "";
+  private Set<String> warnings = Set.of();
 
   /// Whether the last request has got the whole folder, so that the next one waits for a change.
   private boolean isReadable;
@@ -150,9 +151,11 @@ public final class FolderWatch {
     }
     isReadable = true;
     long index = Response.parseIndex(keys.index());
-    var files = new TreeMap<>(keys.values());
-    byte[] retried = files.remove(RETRY_KEY);
-    files.keySet().removeIf(name -> name.equals(URGENT) || exclusions.contains(name));
+    KeyFiles made = KeyFiles.of(keys, exclusions);
+    made.warnings().stream().filter(warning -> !warnings.contains(warning)).forEach(notices);
+    warnings = Set.copyOf(made.warnings());
+    SortedMap<String, byte[]> files = made.values();
+    byte[] retried = keys.values().get(RETRY_KEY);
     if (files.isEmpty()) {
       throw new CommandError(
           "There are no keys under \"" + prefix + "\", or the token may not read them");

@@ -47,9 +47,14 @@ public record SyncedPrefix(
     return client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
   }
 
-  /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
+  /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories,
+  /// and the contenders of semaphores.
   static SyncedPrefix read(Response sent, String prefix) {
-    return read(sent, prefix, pair -> !pair.key().endsWith("/") || !pair.base64().isEmpty());
+    return read(
+        sent,
+        prefix,
+        pair ->
+            (!pair.key().endsWith("/") || !pair.base64().isEmpty()) && !KeyFiles.isContender(pair));
   }
 
   /// Keeps only the selected keys of the response to a [#request].

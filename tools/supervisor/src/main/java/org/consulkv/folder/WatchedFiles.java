@@ -1,9 +1,13 @@
 package org.consulkv.folder;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.directory.AtomicDirectory;
 import org.consulkv.directory.Exclusions;
@@ -12,10 +16,11 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.Transport;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a directory current with a folder of keys, for `consul kv sync -to-files -watch`.
 ///
-/// Threading: confined to one thread.
+/// Threading: confined to one thread, except for the notices of the thread that reads the keys.
 public final class WatchedFiles {
   private static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -28,9 +33,12 @@ public final class WatchedFiles {
   private String written = "";
 
   /// The version whose failure has been reported, so that retries stay silent.
-  private String failed = "";
+  private @Nullable String failed;
 
-  private boolean announcesWait;
+  /// The version whose keys cannot be files; empty if there is none.
+  private String invalid = "";
+
+  private volatile boolean announcesWait;
 
   public WatchedFiles(Transport client, String prefix, Exclusions exclusions, Output output) {
     this.client = client;
@@ -46,46 +54,70 @@ public final class WatchedFiles {
     try (AtomicDirectory directory = AtomicDirectory.open(path, fileMode);
         InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK)) {
       announcesWait = directory.current().isEmpty();
-      while (true) {
-        followUntilDiskFails(directory, path);
-        client.clock().pause(RETRY);
-      }
+      return follow(directory, path);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
     }
   }
 
-  /// Each call starts with the newest keys, so a retry never writes outdated ones.
-  private void followUntilDiskFails(AtomicDirectory directory, Path path)
-      throws InterruptedException {
+  /// Looks after the files while another thread waits for the keys.
+  private int follow(AtomicDirectory directory, Path path) throws InterruptedException {
     var watch = new FolderWatch(client, prefix, exclusions, notice -> report(notice, path));
+    FolderWatch.Keys keys = null;
     while (true) {
-      FolderWatch.Keys keys = watch.next();
-      announcesWait = false;
+      var next = new FutureTask<>(watch::next);
+      var ended = new CompletableFuture<Void>();
+      Thread reader =
+          Thread.ofVirtual()
+              .name("keys")
+              .start(() -> {
+                next.run();
+                ended.complete(null);
+              });
       try {
-        write(keys, directory);
-      } catch (CommandError e) {
-        reportFailure(keys, e.text() + ". The files stay as they are until the keys change.");
-      } catch (IOException e) {
-        reportFailure(
-            keys,
-            "Error! Cannot write the files in "
-                + path
-                + ", will retry: "
-                + FileErrors.describe(e)
-                + ". The files stay as they are.");
-        return;
+        while (!client.clock().await(ended, RETRY)) {
+          update(keys, directory, path);
+        }
+        keys = next.get();
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("The keys cannot be followed", e.getCause());
+      } finally {
+        reader.interrupt();
       }
+      announcesWait = false;
+      update(keys, directory, path);
+    }
+  }
+
+  /// @param keys the newest; null before the first
+  private void update(FolderWatch.@Nullable Keys keys, AtomicDirectory directory, Path path) {
+    String version = keys == null ? "" : keys.revision().version();
+    try {
+      if (keys != null && !version.equals(invalid)) {
+        write(keys, directory);
+      }
+      if (directory.repair()) {
+        output.log("Restored deleted files in " + path);
+      }
+      failed = null;
+    } catch (CommandError e) {
+      invalid = version;
+      written = "";
+      output.error(e.text() + ". The files stay as they are until the keys change.");
+    } catch (IOException e) {
+      reportFailure(version, path, e);
+    } catch (UncheckedIOException e) {
+      reportFailure(version, path, Objects.requireNonNull(e.getCause()));
     }
   }
 
   private void write(FolderWatch.Keys keys, AtomicDirectory directory) throws IOException {
     String version = keys.revision().version();
     if (!version.equals(written)) {
-      directory.activate(directory.stage(version, keys.files(), Set.of()));
+      directory.replace(version, keys.files());
       written = version;
-      failed = "";
+      invalid = "";
       output.log(
           "Synced at index "
               + keys.revision().index()
@@ -104,11 +136,16 @@ public final class WatchedFiles {
     }
   }
 
-  private void reportFailure(FolderWatch.Keys keys, String message) {
+  private void reportFailure(String version, Path path, IOException error) {
     written = "";
-    if (!keys.revision().version().equals(failed)) {
-      failed = keys.revision().version();
-      output.error(message);
+    if (!version.equals(failed)) {
+      failed = version;
+      output.error(
+          "Error! Cannot write the files in "
+              + path
+              + ", will retry: "
+              + FileErrors.describe(error)
+              + ". The files stay as they are.");
     }
   }
 }

@@ -31,7 +31,8 @@ public record Validation(String command, Duration timeout, Map<String, String> e
   public Optional<Rejection> check(Path folder) throws IOException, InterruptedException {
     ProcessBuilder builder =
         ChildProcesses.builder(
-                List.of("/bin/sh", "-c", command.replace("{}", quoted(folder))), environment)
+                List.of("/bin/sh", "-c", ShellTemplate.fill(command, folder.toString())),
+                environment)
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true);
     Process process = ChildProcesses.start(builder);
@@ -54,12 +55,6 @@ public record Validation(String command, Duration timeout, Map<String, String> e
       process.toHandle().destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
     }
-  }
-
-  /// An ordinary path stays as it is, so that `{}` also works inside quotes.
-  private static String quoted(Path folder) {
-    String path = folder.toString();
-    return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
   }
 
   /// The last bytes of the output.

@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.process.CommandError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,17 +99,20 @@ class AtomicDirectoryTest {
   @Test
   void anUnsafeNameChangesNothing() throws IOException {
     write(directory, "1", "a");
-    Files.createDirectory(root.resolve("folder"));
+    Files.createFile(Files.createDirectory(root.resolve("folder")).resolve("foreign"));
     String[] before = root.toFile().list();
 
     for (String name :
-        List.of(
-            "../x", "/x", "x//y", "x\n", "..data", "..lock", "a/b", "folder", "x".repeat(256))) {
+        List.of("../x", "/x", "x//y", "x\n", "..data", "..lock", "a/b", "x".repeat(256))) {
       assertThatThrownBy(() -> write(directory, "2", "a", name))
           .as(name)
           .isInstanceOf(CommandError.class)
           .hasMessageContaining("Cannot write");
     }
+
+    assertThatThrownBy(() -> write(directory, "2", "a", "folder/b"))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("folder/foreign has no key");
 
     assertThat(root.resolve("a")).hasContent("1");
     assertThat(root.toFile().list()).containsOnly(before);
@@ -155,6 +163,74 @@ class AtomicDirectoryTest {
     directory.activate(first);
 
     assertThat(root.resolve("a")).hasContent("1");
+  }
+
+  @Test
+  void aWatchOfTheFormerFilesEndsAlthoughTheyAreKept() throws Exception {
+    write(directory, "1", "d/a");
+    AtomicDirectory.Generation first = directory.current().orElseThrow();
+    try (WatchService inotify = root.getFileSystem().newWatchService()) {
+      WatchKey key = root.resolve("d").register(inotify, StandardWatchEventKinds.ENTRY_DELETE);
+
+      directory.activate(directory.stage("2", Map.of("d/a", new byte[1]), Set.of(first)));
+
+      assertThat(inotify.poll(10, TimeUnit.SECONDS)).isSameAs(key);
+    }
+    directory.activate(first);
+    assertThat(root.resolve("d/a")).hasContent("1");
+    assertThat(modes(root)).containsExactly("rwx------", "rwx------", "rwx------", "rw-------");
+  }
+
+  @Test
+  void aDeletedDirectoryReturnsWithItsLockAndItsKeptFiles() throws IOException {
+    write(directory, "1", "d/a");
+    AtomicDirectory.Generation first = directory.current().orElseThrow();
+    write(directory, "2", "d/a");
+    FileTrees.delete(root);
+
+    AtomicDirectory.Generation third =
+        directory.stage("3", Map.of("b", new byte[1]), Set.of(first));
+    assertThat(root.resolve("d/a")).hasContent("2");
+    directory.activate(third);
+    FileTrees.delete(root);
+    directory.activate(first);
+
+    assertThat(root.resolve("d/a")).hasContent("1");
+    assertThatThrownBy(() -> open(root, "0600")).hasMessageContaining("another process");
+  }
+
+  @Test
+  void aReplacementDeletesTheFormerFiles() throws IOException {
+    write(directory, "1", "a");
+    Path watched = root.resolve("a").toRealPath();
+    directory.replace("2", Map.of("a", new byte[1]));
+    assertThat(watched).doesNotExist();
+  }
+
+  @Test
+  void repairsTheFilesOfAnEarlierProcess() throws IOException {
+    write(directory, "1", "a", "d/b");
+    directory.close();
+    try (AtomicDirectory next = open(root, "0600")) {
+      for (Path deleted : List.of(root.resolve("a"), root.resolve("d/b"), root)) {
+        assertThat(next.repair()).isFalse();
+        FileTrees.delete(deleted);
+        assertThat(next.repair()).isTrue();
+        assertThat(root.resolve("a")).hasContent("1");
+        assertThat(root.resolve("d/b")).hasContent("1");
+      }
+    }
+  }
+
+  @Test
+  void takesOverTheFoldersOfACopy() throws IOException {
+    new DirectoryUpdate(root, Map.of("conf.d/e/a", new byte[1], "b", new byte[1]), Set.of())
+        .apply();
+
+    write(directory, "1", "conf.d/e/a", "conf.d/new", "b");
+
+    assertThat(root.resolve("conf.d")).isSymbolicLink();
+    assertThat(root.resolve("conf.d/e/a")).hasContent("1");
   }
 
   private static AtomicDirectory open(Path path, String mode) throws IOException {

@@ -7,7 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -33,6 +35,9 @@ public final class DirectoryReader {
 
   /// The real paths of the directories that are being read.
   private final Set<Path> open = new HashSet<>();
+
+  /// Where the root, and each path through a link, led before it was read.
+  private final Map<Path, Path> targets = new LinkedHashMap<>();
 
   private int linkedFiles;
 
@@ -70,8 +75,12 @@ public final class DirectoryReader {
   /// @param expand whether JSON, YAML and properties files become one value per scalar
   /// @throws CommandError if a file is malformed or cannot be a key
   public static Source source(Path root, Exclusions exclusions, boolean expand) throws IOException {
-    var reader = new DirectoryReader(root, exclusions, true, expand);
-    reader.read(root, "", false);
+    Path real = root.toRealPath();
+    Path pinned = real.equals(root.toAbsolutePath().normalize()) ? root : real;
+    var reader = new DirectoryReader(pinned, exclusions, true, expand);
+    reader.targets.put(root, real);
+    reader.read(pinned, "", false);
+    reader.requireSameTargets();
     return new Source(reader.contents.values(), reader.excludedStems, reader.contents.warnings());
   }
 
@@ -120,6 +129,19 @@ public final class DirectoryReader {
     open.remove(real);
   }
 
+  /// After git-sync or Kubernetes has switched a link, it deletes the former files. So what was
+  /// read may be a mix of two versions, or a part of one.
+  private void requireSameTargets() throws IOException {
+    for (Map.Entry<Path, Path> link : targets.entrySet()) {
+      if (!link.getKey().toRealPath().equals(link.getValue())) {
+        throw new CommandError(
+            "Error! A link to "
+                + printable(link.getKey().toString())
+                + " has been switched while it was read. Nothing was written; try again.");
+      }
+    }
+  }
+
   /// Sorted, so that the first error is always the same.
   private static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
@@ -137,6 +159,7 @@ public final class DirectoryReader {
       throw refused(file, "the link leads to no file");
     }
     Path target = file.toRealPath();
+    targets.put(file, target);
     Path realRoot = root.toRealPath();
     if (!target.startsWith(realRoot)) {
       throw refused(file, "the link leads outside the directory");

@@ -8,7 +8,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -24,6 +23,7 @@ import org.consulkv.directory.AtomicDirectory;
 import org.consulkv.directory.DirectoryUpdate;
 import org.consulkv.directory.Exclusions;
 import org.consulkv.folder.FolderWatch;
+import org.consulkv.folder.KeyFiles;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.folder.WatchedFiles;
@@ -49,11 +49,11 @@ public final class KvSync extends ClientCommand {
       flags.toggle("watch", "With -to-files, keeps the directory current until it is interrupted");
   private final Flag mode =
       flags
-          .string("mode", "MODE", "With -watch, the octal permissions of the files")
+          .string("mode", "MODE", "With -to-files, the octal permissions of new files")
           .byDefault(AtomicDirectory.PRIVATE);
   private final Flag diff = flags.toggle("diff", "Prints the lines that differ, secrets included");
   private final Flag hidden =
-      flags.toggle("hidden", "Includes names that start with a dot, except .git");
+      flags.toggle("hidden", "Reads and prunes names that start with a dot, except .git");
   private final Flag exclude =
       flags.list("exclude", "GLOB", "Ignores the files and keys with this name or relative path");
   private final Flag index =
@@ -153,8 +153,8 @@ public final class KvSync extends ClientCommand {
   }
 
   private void requireOptionsOfWatch() {
-    if ((watch.isOn() && !toFiles.isOn()) || (mode.isSet() && !watch.isOn())) {
-      throw new CommandError("Error! -watch needs -to-files, and -mode needs both");
+    if ((watch.isOn() || mode.isSet()) && !toFiles.isOn()) {
+      throw new CommandError("Error! -watch and -mode need -to-files");
     }
     if (watch.isOn() && (dryRun.isOn() || diff.isOn() || prune.isOn())) {
       throw new CommandError(
@@ -180,7 +180,10 @@ public final class KvSync extends ClientCommand {
         plan(
             files.values(),
             keys.values(),
-            name -> exclusions.contains(name) || files.isOfExcludedFile(name));
+            name ->
+                KeyFiles.isControl(name)
+                    || exclusions.contains(name)
+                    || files.isOfExcludedFile(name));
     if (format.isJson()) {
       OutputFormat.printJson(
           plan.toJson(prefix, Long.parseLong(keys.index()), diff.isOn()), terminal);
@@ -208,11 +211,16 @@ public final class KvSync extends ClientCommand {
   private int copyToFiles(
       SyncedPrefix keys, Path directory, Exclusions exclusions, Terminal terminal)
       throws IOException {
-    Map<String, byte[]> included = new HashMap<>(keys.values());
-    included.keySet().removeIf(exclusions::contains);
+    KeyFiles files = KeyFiles.of(keys, exclusions);
+    files.warnings().forEach(terminal::error);
+    Exclusions untouched = exclusions.showing(files.values().keySet());
     SyncPlan plan =
-        plan(included, DirectoryReader.target(directory, exclusions), exclusions::contains);
-    var update = new DirectoryUpdate(directory, plan.writes(), plan.deletions());
+        plan(
+            files.values(),
+            DirectoryReader.target(directory, untouched),
+            name -> KeyFiles.isControl(name) || exclusions.contains(name));
+    int fileMode = AtomicDirectory.parseMode("mode", mode.text());
+    var update = new DirectoryUpdate(directory, plan.writes(), plan.deletions(), fileMode);
     print(plan, directory + "/", terminal);
     if (dryRun.isOn() || plan.isEmpty()) {
       return unapplied(plan, keys, terminal);

@@ -11,10 +11,12 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -364,6 +366,36 @@ class DirectoryReaderTest {
         .hasMessageContaining("leads to b/local, which is excluded");
     Files.createSymbolicLink(root.resolve("b/a"), Path.of("../a"));
     assertRefused("the links form a cycle");
+  }
+
+  @Test
+  void readsOneCommitOrFailsWhileALinkIsSwitched() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      write("0/d/" + i, "0");
+      write("1/d/" + i, "1");
+    }
+    Path link = Files.createSymbolicLink(root.resolve("current"), Path.of("0"));
+    var switches =
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 5000; i++) {
+            Path next = Files.createSymbolicLink(root.resolve("next"), Path.of("" + i % 2));
+            Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
+          }
+          return true;
+        });
+    Thread thread = Thread.ofPlatform().daemon().start(switches);
+    try {
+      do {
+        var source =
+            DirectoryReader.source(link.resolve("d"), new Exclusions(false, List.of()), false);
+        assertThat(source.values().values().stream().map(value -> value[0]).distinct()).hasSize(1);
+      } while (!switches.isDone());
+    } catch (CommandError e) {
+      assertThat(e).hasMessageContaining("has been switched");
+    } finally {
+      thread.join();
+    }
+    assertThat(switches.get()).isTrue();
   }
 
   private void assertRefused(String error) {

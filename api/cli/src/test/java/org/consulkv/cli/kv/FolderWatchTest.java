@@ -42,7 +42,7 @@ class FolderWatchTest {
 
   @Test
   void isUrgentOnlyIfTheLastWriteHasChangedThatKey() throws InterruptedException {
-    answer(FIRST, 5, key(".now", 5), key("a", 4), key(".hidden", 1), key("x.md", 1));
+    answer(FIRST, 5, key(".now", 5), key("a", 4), key("..hidden", 1), key("x.md", 1));
     answer(after(5), 6, key(".now", 5), key("a", 6));
 
     FolderWatch.Keys first = watch.next();
@@ -59,6 +59,38 @@ class FolderWatchTest {
 
     assertThat(watch.next().files()).containsOnlyKeys("a");
     assertThat(notices).hasSize(2).first().asString().contains("no keys");
+  }
+
+  @Test
+  void onlyControlKeysMakeNoFileAndNoVersion() throws InterruptedException {
+    answer(FIRST, 5, key(".env", 5), key("d/.e/f", 5));
+    answer(
+        after(5),
+        6,
+        key(".env", 5),
+        key("d/.e/f", 5),
+        key(".now", 6),
+        key("d/.lock", 6),
+        key("..retry", 6),
+        key("d/s1", 6).replace("}", ",\"Flags\":16210313421097356768}"),
+        key("d/s2", 6).replace("}", ",\"Session\":\"s2\"}"));
+
+    FolderWatch.Keys first = watch.read();
+    FolderWatch.Keys second = watch.read();
+
+    assertThat(second.files()).containsOnlyKeys(".env", "d/.e/f");
+    assertThat(second.revision().version()).isEqualTo(first.revision().version());
+    assertThat(notices).isEmpty();
+  }
+
+  @Test
+  void namesAFolderWithAValueOnceAndReturnsTheOtherFiles() throws InterruptedException {
+    answer(FIRST, 5, key("", 5), key("a", 5));
+    answer(after(5), 6, key("", 5), key("a", 6));
+
+    assertThat(watch.next().files()).containsOnlyKeys("a");
+    assertThat(watch.next().files()).containsOnlyKeys("a");
+    assertThat(notices).singleElement().asString().contains("\"app/\"");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +85,7 @@ class KvSyncTest {
   @Test
   void refusesOptionsThatMakeNoSenseWithWatch() {
     assertThat(sync("-watch")).isOne();
-    assertThat(sync("-to-files", "-mode=0644")).isOne();
+    assertThat(sync("-mode=0644")).isOne();
     for (String option : List.of("-dry-run", "-diff", "-prune", "-expand", "-mode=rw")) {
       assertThat(sync("-to-files", "-watch", option)).as(option).isOne();
     }
@@ -187,6 +189,65 @@ class KvSyncTest {
     assertThat(sync("-token=t", "-to-files", "-prune", "-dry-run")).isZero();
   }
 
+  @Test
+  void controlKeysAreNeitherPrunedNorDrift() throws IOException {
+    files("a=1");
+    String contender = ",{\"Key\":\"app/s\",\"Flags\":16210313421097356768}]";
+    agent.on(
+        LIST, 200, list("a=1", ".now=", "d/.lock=", "..retry=1").replace("]", contender), INDEX);
+    assertThat(sync("-prune", "-hidden", "-dry-run")).isZero();
+    assertThat(sync("-token=t", "-to-files", "-prune", "-hidden", "-dry-run")).isZero();
+  }
+
+  @Test
+  void writesHiddenKeysButPrunesHiddenFilesOnlyOnRequest() throws IOException {
+    files(".own=1", ".d/own=1", ".d/a=old");
+    keys(".env=1", ".d/a=2");
+    assertThat(sync("-token=t", "-to-files", "-prune")).isZero();
+    assertThat(tree())
+        .containsExactly("root/.d/a=2", "root/.d/own=1", "root/.env=1", "root/.own=1");
+    assertThat(sync("-to-files", "-dry-run")).isZero();
+  }
+
+  @Test
+  void namesTheKeysThatMakeNoFileAndWritesTheOthers() throws IOException {
+    keys("=1", "d/=1", "d/a=2", ".git/config=3");
+    assertThat(sync("-to-files")).isZero();
+    assertThat(tree()).containsExactly("root/d/a=2");
+    assertThat(shell.err()).contains("\"app/\"", "\"app/d/\"", "\"app/.git/config\"");
+  }
+
+  @Test
+  void newFilesArePrivateUnlessAModeIsGiven() throws IOException {
+    Files.delete(root);
+    keys("d/a=1");
+    keys("e/a=1");
+    assertThat(sync("-to-files")).isZero();
+    assertThat(List.of(mode(""), mode("d"), mode("d/a")))
+        .containsExactly("rwx------", "rwx------", "rw-------");
+    assertThat(sync("-to-files", "-mode=0440")).isZero();
+    assertThat(List.of(mode("e"), mode("e/a"))).containsExactly("rwxr-x---", "r--r-----");
+  }
+
+  private String mode(String name) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve(name)));
+  }
+
+  @Test
+  void aWatchRestoresItsDeletedDirectoryWithoutAChange() throws Exception {
+    keys("d/a=1");
+    agent.on("GET /v1/kv/app/?index=7&recurse=&wait=5000ms", 200, list("d/a=1"), INDEX);
+    Thread watch = Thread.ofVirtual().start(() -> sync("-to-files", "-watch"));
+    try {
+      Await.until(Duration.ofSeconds(20), () -> Files.exists(root.resolve("d/a")), shell::err);
+      Files.move(root, parent.resolve("gone"));
+      Await.until(Duration.ofSeconds(10), () -> Files.exists(root.resolve("d/a")), shell::err);
+    } finally {
+      watch.interrupt();
+      watch.join();
+    }
+  }
+
   static Stream<String> keysThatCannotBeFiles() {
     return Stream.of(
         "../x",
@@ -195,8 +256,6 @@ class KvSyncTest {
         "./x",
         "/tmp/x",
         "b//x",
-        "b/",
-        "",
         "b\0",
         "b\n",
         "x".repeat(256),
