@@ -37,6 +37,13 @@ export function activityTests() {
     await see(page, Reason);
   });
 
+  browserTest("shows a refused configuration", async (page, test) => {
+    const instance = { Node: "n1", ServiceName: "web", ServiceID: "web-1" };
+    await replaceLog(page, test, [{ ago: MINUTE, Kind: "refusal", ...instance, Key: "app/", To: "ffeedd" }]);
+    await visit(page, "activity");
+    await see(page, "refused version ffeedd of app/");
+  });
+
   browserTest("shows live that a failure followed the change of a key", async (page, test) => {
     test.after(() => agent.put("catalog/deregister", { Node: "ams-app-1", ServiceID: "notifier-1" }));
     test.after(() => agent.call("DELETE", "kv/notifier/host"));

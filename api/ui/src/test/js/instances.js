@@ -67,6 +67,20 @@ export function instanceTests() {
     assert.doesNotMatch(await page.locator("main").innerText(), /"Version"/);
   });
 
+  browserTest("shows probation, a local fault and refusals that outlive later versions", async (page, test) => {
+    const publish = (number, fields) => {
+      const Notes = JSON.stringify({ Prefix: "config/printer/", Proven: { Version: "0a1b2c" }, ...fields });
+      return register(test, printer(number), { CheckID: `service:printer-${number}:config`, Name: "Config", Notes });
+    };
+    await publish(1, { Version: "3d4e5f", AlsoRefused: [{ Version: "ffeedd" }, null] });
+    await publish(2, { Version: "0a1b2c", AlsoRefused: "none", Fault: "the disk is full" });
+    await visit(page, "services/printer");
+    await see(row(page, "printer-1"), "on probation");
+    assert.doesNotMatch(await row(page, "printer-2").innerText(), /probation/);
+    await see(page, "Versions of config/printer/ that stay refused: ffeedd");
+    await see(page.getByRole("region", { name: "Local fault" }), "printer-2 cannot load changes");
+  });
+
   browserTest("counts the checks of a sidecar for its instance", async (page, test) => {
     const Proxy = { DestinationServiceName: "printer", DestinationServiceID: "printer-2" };
     const sidecar = { ID: "envoy-2", Service: "printer-proxy", Kind: "connect-proxy", Port: 21_000, Proxy };

@@ -2,6 +2,10 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.rollout.Revision;
+import org.consulkv.rollout.Publication;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -35,6 +39,43 @@ class DoctorOnAgentsTest {
         Stream.concat(
                 Stream.of("doctor", "-ignore=disk-slow", "-ignore=disk-full"), Stream.of(flags))
             .toArray(String[]::new));
+  }
+
+  @Test
+  void aRefusalAppearsHereAndAmongTheFailuresWithoutItsReason() throws IOException {
+    var refusal = new Publication.Refusal(new Revision("bbb", 9), 1, "password=hunter2");
+    var running = Publication.of("app/", "p", true, new Revision("aaa", 5), 0);
+    try (var agent = new TestAgent("")) {
+      publish(agent, "w1", running.refusing(refusal));
+      publish(agent, "w2", running.adopting(List.of(refusal.revision())));
+
+      for (String report : List.of(doctor(agent), agent.consul("activity", "-failures"))) {
+        assertThat(report)
+            .containsOnlyOnce("refused version")
+            .contains("w1 of web on n refused version bbb of \"app/\"")
+            .doesNotContain("hunter2");
+      }
+
+      publish(agent, "w1", running.refusing(refusal).loading(new Revision("ccc", 12), 1));
+      assertThat(doctor(agent)).doesNotContain("config-refused");
+    }
+  }
+
+  private static void publish(TestAgent agent, String id, Publication publication) {
+    JsonObject check =
+        new JsonObject()
+            .put("CheckID", Publication.checkId(id))
+            .put("Name", "Configuration")
+            .put("ServiceID", id)
+            .put("Status", "passing")
+            .put("Notes", publication.toNotes());
+    JsonObject registration =
+        new JsonObject()
+            .put("Node", "n")
+            .put("Address", "127.0.0.1")
+            .put("Service", new JsonObject().put("ID", id).put("Service", "web"))
+            .put("Check", check);
+    assertThat(agent.put("/v1/catalog/register", JsonWriter.compact(registration))).startsWith("200");
   }
 
   @Test

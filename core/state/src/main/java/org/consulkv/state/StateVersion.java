@@ -75,6 +75,9 @@ public final class StateVersion {
   /// The type of its check marks the maintenance mode of a restart for a change. Since 2.3.0.
   public static final int RESTART_TYPE = 5;
 
+  /// The activity log has a row for a refused configuration. Since 2.3.0.
+  public static final int REFUSAL_ACTIVITY = 5;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
   /// versions only load: their logs are replayed, and the leader raises them to this one.

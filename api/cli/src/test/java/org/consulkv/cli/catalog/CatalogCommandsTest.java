@@ -67,6 +67,31 @@ class CatalogCommandsTest {
   }
 
   @Test
+  void showsProbationFaultsAndRefusalsThatOutliveLaterVersions() {
+    var proven = new Revision("aaa", 5);
+    var running = Publication.of("app/", "p", true, proven, 0).proving(proven);
+    var refusal = new Publication.Refusal(new Revision("bbb", 9), 1, "bad");
+    List<JsonObject> instances =
+        List.of(
+            instance("w1", running.refusing(refusal).loading(new Revision("ccc", 12), 1).toNotes()),
+            instance("w2", running.adopting(List.of(refusal.revision())).toNotes()),
+            instance("w3", running.faulting("the disk is full").toNotes()));
+    agent.on("GET /v1/health/service/web", 200, JsonWriter.compact(instances));
+
+    assertThat(shell.run("catalog", "service", "web")).isZero();
+
+    assertThat(shell.out())
+        .containsOnlyOnce("(on probation)")
+        .contains("ccc (on probation)")
+        .endsWith(
+            """
+
+            Versions of "app/" that stay refused: bbb
+            w3 cannot load changes: the disk is full
+            """);
+  }
+
+  @Test
   void healthDescribesAVersionAndDoesNotTakeItForAHealthCheck() {
     var running = Publication.of("app/", "p", true, new Revision("aaa", 5), 0);
     String instances = JsonWriter.compact(List.of(instance("w1", running.toNotes())));

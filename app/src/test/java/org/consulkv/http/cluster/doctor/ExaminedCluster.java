@@ -41,6 +41,7 @@ abstract class ExaminedCluster {
   final JsonObject raft = new JsonObject();
   final JsonObject upgrade = parse("{'StateVersion':3,'LatestVersion':3,'Finalized':true}");
   final JsonObject conflicts = new JsonObject();
+  final List<JsonObject> checks = new ArrayList<>();
   String refusal = "refused";
   ErrorKind refusalKind = ErrorKind.FORBIDDEN;
   String leader = "10.0.0.1:8300";
@@ -179,6 +180,10 @@ abstract class ExaminedCluster {
       String report = "{\"Enabled\":" + hasActivityLog + "}";
       return CompletableFuture.completedFuture(
           new Examination.Reply(200, report, Optional.empty()));
+    }
+    if (path.equals(RefusalFindings.PATH)) {
+      return CompletableFuture.completedFuture(
+          new Examination.Reply(200, JsonWriter.compact(checks), Optional.empty()));
     }
     int status = refused.getOrDefault(name, 200);
     String body = status == 200 ? JsonWriter.compact(requireNonNull(answers.get(name))) : refusal;

@@ -147,7 +147,7 @@ final class FairEviction {
       case LEADER, VOTERS, RESTORE -> depth == 0 ? 'c' : END;
       case OVERLOAD -> depth == 0 ? 'o' : END;
       case KEY, LOCK -> depth == 0 ? 'k' : at < subject.key().length() ? subject.key().at(at) : END;
-      case CHECK, MAINTENANCE, INSTANCE, NODE -> {
+      case CHECK, MAINTENANCE, INSTANCE, NODE, REFUSAL -> {
         String service = subject.service();
         if (depth == 0) {
           yield service.isEmpty() ? 'n' : 's';

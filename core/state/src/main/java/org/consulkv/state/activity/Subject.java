@@ -8,7 +8,7 @@ import org.consulkv.state.catalog.Service;
 /// because the thing itself may be gone. Names that do not apply to its kind are empty.
 ///
 /// @param node for a key, the node that runs its check; for a lock, that of the session
-/// @param key for [Kind#KEY], also the prefix of a deleted tree
+/// @param key for [Kind#KEY], also the prefix of a deleted tree; for a refusal, the folder
 public record Subject(
     Kind kind, String node, String service, String serviceId, String checkId, Bytes key) {
   /// The kinds of subjects.
@@ -26,7 +26,9 @@ public record Subject(
     VOTERS,
     RESTORE,
     /// A time in which a server has refused requests.
-    OVERLOAD;
+    OVERLOAD,
+    /// A version of its configuration that an instance has refused.
+    REFUSAL;
 
     /// Whether the subject is the cluster itself.
     public boolean isOfCluster() {
@@ -63,7 +65,7 @@ public record Subject(
       return kind == other.kind;
     }
     return service.equals(other.service)
-        && key.equals(other.key)
-        && (!service.isEmpty() || !key.isEmpty() || node.equals(other.node));
+        && (!service.isEmpty()
+            || (key.equals(other.key) && (!key.isEmpty() || node.equals(other.node))));
   }
 }

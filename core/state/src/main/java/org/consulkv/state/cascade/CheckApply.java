@@ -71,6 +71,7 @@ final class CheckApply {
       }
     }
     recordStatus(txn, old, check, progress);
+    RefusalActivity.checkStored(txn, old, check);
     invalidateSessionsIfFailed(txn, check);
   }
 

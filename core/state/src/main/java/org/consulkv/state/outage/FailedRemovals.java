@@ -70,7 +70,7 @@ final class FailedRemovals {
       case NODE -> addNode(row.transition());
       case KEY -> addKey(row);
       case RESTORE -> inMaintenance.clear();
-      case LOCK, LEADER, VOTERS, OVERLOAD -> {}
+      case LOCK, LEADER, VOTERS, OVERLOAD, REFUSAL -> {}
     }
   }
 

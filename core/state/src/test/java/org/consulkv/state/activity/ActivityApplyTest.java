@@ -5,6 +5,7 @@ import static org.consulkv.state.TestStore.ALICE;
 import static org.consulkv.state.catalog.Check.CRITICAL;
 import static org.consulkv.state.catalog.Check.PASSING;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -326,6 +327,63 @@ class ActivityApplyTest {
 
     assertThat(news())
         .containsExactly("overload 1970-01-01T00:00:01Z>1970-01-01T00:01:01Z (refused 7 writes)!");
+  }
+
+  private void publish(String fields) {
+    String notes = ("{'Prefix':'a\\u002f','Version':'v0'," + fields + "}").replace('\'', '"');
+    driver.register(
+        "n",
+        Service.of("n", "web-1", "web", 80),
+        new Check("n", "service:web-1:config", "Configuration", PASSING, notes, "", "web-1", "", null, "", "", "", 0, Check.Definition.NONE, 0, 0));
+  }
+
+  @Test
+  void recordsEachOwnRefusalOnceAndWithoutItsReason() {
+    startHealthy();
+
+    publish("'Process':'p','AlsoRefused':[{'Version':'adopted','Index':3}]");
+    publish("'Process':'p','Refused':{'Version':'v1','Index':5,'Reason':'secret \\'} '}");
+    publish("'Process':'q','Refused':{'Version':'v1','Index':5},'Fault':'full'");
+    assertThat(news()).containsExactly("refusal >v1!");
+
+    publish("'Process':'q','Refused':{'Version':'v1','Index':9}");
+    assertThat(news()).as("a retry").containsExactly("refusal >v1!");
+
+    publish("'Refused':{'Version':'v2','Index':10}");
+    publish("'Refused':{'Version':'v2','Index':11}");
+    assertThat(news()).as("a library").containsExactly("refusal >v2!");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'Refused':{'Version':'v1'", "'Refused':[{'Version':'v1'}]", "]]}}", "'"})
+  void otherNotesAreNoRefusal(String fields) {
+    startHealthy();
+
+    publish(fields);
+
+    assertThat(news()).isEmpty();
+  }
+
+  @Test
+  void aRefusalThatASnapshotCannotKeepAsItIsGivesTheSameState() throws IOException {
+    publish("'Refused':{'Version':'\\ud800" + "\\n".repeat(20_000) + "'}");
+
+    var reloaded = new TestStore();
+    reloaded.restore(driver.image());
+
+    assertThat(news()).last().asString().startsWith("refusal");
+    assertThat(reloaded.store.snapshot().rows(Activity.TABLE).toList())
+        .isEqualTo(driver.store.snapshot().rows(Activity.TABLE).toList());
+  }
+
+  @Test
+  void recordsNoRefusalBeforeItsStateVersion() {
+    driver = new TestStore(StateVersion.REFUSAL_ACTIVITY - 1);
+    startHealthy();
+
+    publish("'Refused':{'Version':'v1'}");
+
+    assertThat(news()).isEmpty();
   }
 
   @Test

@@ -150,6 +150,7 @@ public final class ActivityReplay {
           case "key" -> OF_NEW_CHECK.contains(last) && row.from().equals("starting");
           case "maintenance" -> last.isEmpty() && row.from().equals("off");
           case "lock" -> true; // acquiring it has no row
+          case "refusal" -> true; // each one is new
           case "overload" -> true; // it has times in place of states
           default -> false;
         };

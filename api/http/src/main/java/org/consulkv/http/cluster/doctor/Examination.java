@@ -130,6 +130,7 @@ final class Examination {
     new Diagnosis(facts, report).run();
     if (!leaderless) {
       examineOutageTracking();
+      examineRefusals();
     }
     return report.result();
   }
@@ -141,6 +142,15 @@ final class Examination {
     if (reply.status() == 200
         && read("the activity log", "", reply).filter(it -> !it.isTrue("Enabled")).isPresent()) {
       report.add(Report.Severity.WARNING, Problem.ACTIVITY_LOG_OFF, "outages are not tracked");
+    }
+  }
+
+  /// The list has what the token may read. A failure is not reported: other requests fail too.
+  private void examineRefusals() {
+    Reply reply = get(RefusalFindings.PATH);
+    if (reply.status() == 200) {
+      read("refused configurations", "", reply)
+          .ifPresent(checks -> RefusalFindings.add(checks.elements(), report));
     }
   }
 

@@ -204,6 +204,12 @@ enum Problem {
       Behind a load balancer, heartbeats then fail on the others. Give agentless.enabled the same \
       value on all servers, and do a rolling restart.\
       """),
+  CONFIG_REFUSED(
+      "An instance has refused a change of its configuration",
+      """
+      "consul catalog service NAME" shows why, and the instance's log has the details. Correct \
+      the keys: the finding ends when the instance loads another version.\
+      """),
   INSTANCE_DUPLICATED(
       "An instance is registered on several servers, probably through a load balancer",
       """

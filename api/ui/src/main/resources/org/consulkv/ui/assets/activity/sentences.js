@@ -100,6 +100,10 @@ function ofRow(row, lasted) {
     }
     case "voters":
       return { mark: mark("servers"), text: `The voters are now ${To}`, detail: From && `Before: ${From}` };
+    case "refusal": {
+      const text = html`${subject(row)} refused version <code>${To}</code> of <code>${Key || "/"}</code>`;
+      return { mark: mark("critical"), text };
+    }
     case "overload": {
       const [start, end] = [Date.parse(From), Date.parse(To)];
       const times = `for ${span(end - start)}, from ${timeOfDay(start)} to ${timeOfDay(end)}`;

@@ -170,6 +170,9 @@ export class Timeline {
       }
       case "leader":
         return this.#addElection(row, time);
+      case "refusal":
+        this.#laneOf(row).marks.push({ time, shape: "failure", text: `refused version ${To}` });
+        return undefined;
       case "overload":
         this.#lane("cluster", "Overloads").marks.push({ time: Date.parse(From), shape: "failure", text: row.Node });
         return undefined;

@@ -6,6 +6,9 @@
  * @property {string} prefix
  * @property {string} version
  * @property {{ version: string, reason: string }} [refusal]
+ * @property {string} proven the version that it would return to while it is on probation; otherwise empty
+ * @property {string[]} alsoRefused the versions of earlier refusals, and of those of its peers
+ * @property {string} fault a local problem that keeps it from loading changes; empty without one
  * @property {string} [stop] why the rollout has stopped before this instance
  */
 
@@ -19,12 +22,15 @@ const textOf = (value) => (typeof value === "string" ? value : "");
  */
 export function publicationIn({ CheckID, ServiceID, Notes }) {
   if (CheckID !== `service:${ServiceID}:config`) return undefined;
-  const { Prefix, Version, Refused, Stopped } = parsed(Notes) ?? {};
+  const { Prefix, Version, Refused, Stopped, Proven, AlsoRefused, Fault } = parsed(Notes) ?? {};
   if (typeof Prefix !== "string" || typeof Version !== "string") return undefined;
   return {
     prefix: Prefix,
     version: Version,
     refusal: Refused ? { version: textOf(Refused.Version), reason: textOf(Refused.Reason) } : undefined,
+    proven: Proven?.Version === Version ? "" : textOf(Proven?.Version),
+    alsoRefused: Array.isArray(AlsoRefused) ? AlsoRefused.map((it) => textOf(it?.Version)).filter(Boolean) : [],
+    fault: textOf(Fault),
     stop: Stopped ? textOf(Stopped.Reason) : undefined,
   };
 }

@@ -17,8 +17,9 @@ export const VERSION_COLUMN = {
   cell(row) {
     const published = publicationOf(row);
     if (!published) return nothing;
-    return html`<code>${published.version}</code>
-      ${published.refusal ? badge("warning", "refused a change") : nothing}`;
+    const refused = published.refusal ? badge("warning", "refused a change") : nothing;
+    const fault = published.fault ? badge("warning", "cannot load changes") : nothing;
+    return html`<code>${published.version}</code> ${published.proven ? "on probation" : nothing} ${refused} ${fault}`;
   },
 };
 
@@ -28,7 +29,9 @@ export const VERSION_COLUMN = {
  */
 export function runningVersion(row) {
   const published = publicationOf(row);
-  return published ? versionOf(published.version, published.prefix) : "";
+  if (!published) return "";
+  const probation = published.proven ? html`, on probation after <code>${published.proven}</code>` : nothing;
+  return html`${versionOf(published.version, published.prefix)}${probation}`;
 }
 
 /**
@@ -38,7 +41,7 @@ export function runningVersion(row) {
 const versionOf = (version, prefix) => html`version <code>${version}</code> of <code>${prefix || "/"}</code>`;
 
 /**
- * A notice for each refusal, and then for each stopped rollout. Instances that say the same share one.
+ * A notice for each refusal, local fault and stopped rollout. Instances that say the same share one.
  * @param {InstanceRow[]} rows
  */
 export function rolloutNotices(rows) {
@@ -47,6 +50,11 @@ export function rolloutNotices(rows) {
     return published ? [{ row, ...published }] : [];
   });
   const refusals = readers.flatMap(({ row, prefix, refusal }) => (refusal ? [{ row, prefix, ...refusal }] : []));
+  const explained = new Set(refusals.map((it) => JSON.stringify([it.prefix, it.version])));
+  const earlier = readers.flatMap(({ prefix, alsoRefused }) =>
+    alsoRefused.filter((it) => !explained.has(JSON.stringify([prefix, it]))).map((version) => ({ prefix, version })),
+  );
+  const faults = readers.filter((it) => it.fault);
   const stops = readers.flatMap(({ row, prefix, stop }) => (stop === undefined ? [] : [{ row, prefix, stop }]));
   return [
     notices(
@@ -56,6 +64,17 @@ export function rolloutNotices(rows) {
         html`<p><strong>${who} refused ${versionOf(version, prefix)}</strong></p>
           <p class="notes">${reason}</p>`,
     ),
+    [...Map.groupBy(earlier, ({ prefix }) => prefix)].slice(0, MAX_NOTICES).map(([prefix, group]) => {
+      const versions = [...new Set(group.map((it) => it.version))].join(", ");
+      return html`<p class="notes">${`Versions of ${prefix || "/"} that stay refused: ${versions}`}</p>`;
+    }),
+    notices(
+      "Local fault",
+      Map.groupBy(faults, (it) => it.fault),
+      ({ fault }, who) =>
+        html`<p><strong>${who} cannot load changes</strong></p>
+          <p class="notes">${fault}</p>`,
+    ),
     notices(
       "Stopped rollout",
       Map.groupBy(stops, (it) => JSON.stringify([it.prefix, it.stop])),
@@ -64,7 +83,7 @@ export function rolloutNotices(rows) {
             <strong>The rollout of <code>${prefix || "/"}</code> has stopped before ${who}</strong>
           </p>
           <p class="notes">${stop}</p>
-          <p>The next write to the folder starts a new one.</p>`,
+          <p>Other files in the folder start a new one.</p>`,
     ),
   ];
 }

@@ -98,6 +98,8 @@ public record ActivitySelection(
     private boolean concernsKeys(Subject subject, Key prefix) {
       return switch (subject.kind()) {
         case KEY, LOCK -> subject.key().startsWith(prefix.encoded());
+        case REFUSAL ->
+ subject.key().startsWith(prefix.encoded()) || prefix.encoded().startsWith(subject.key());
         case CHECK, MAINTENANCE, NODE ->
             dependencies(prefix)
                 .contains(name(subject.node(), isOfNode(subject) ? "" : subject.checkId()));
@@ -137,7 +139,7 @@ public record ActivitySelection(
     private static boolean isOfNode(Subject subject) {
       return switch (subject.kind()) {
         case CHECK, MAINTENANCE, NODE -> subject.serviceId().isEmpty();
-        case INSTANCE, KEY, LOCK, LEADER, VOTERS, RESTORE, OVERLOAD -> false;
+        case INSTANCE, KEY, LOCK, LEADER, VOTERS, RESTORE, OVERLOAD, REFUSAL -> false;
       };
     }
   }

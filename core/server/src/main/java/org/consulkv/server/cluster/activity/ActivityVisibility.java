@@ -41,7 +41,7 @@ final class ActivityVisibility {
     Subject subject = row.transition().subject();
     String node = subject.node();
     return switch (subject.kind()) {
-      case CHECK, MAINTENANCE, INSTANCE, NODE ->
+      case CHECK, MAINTENANCE, INSTANCE, NODE, REFUSAL ->
           CatalogPermissions.mayReadCheck(caller, node, subject.service()) ? row : null;
       case KEY -> ofKey(caller, row, toSeeName, CatalogPermissions.mayReadNode(caller, node));
       case LOCK ->
