@@ -2,10 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.protocol.json.JsonWriter;
-import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.rollout.Revision;
-import org.consulkv.rollout.Publication;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -18,6 +14,10 @@ import java.util.stream.Stream;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.overload.AdmissionQueue.Permit;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.Revision;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -75,7 +75,8 @@ class DoctorOnAgentsTest {
             .put("Address", "127.0.0.1")
             .put("Service", new JsonObject().put("ID", id).put("Service", "web"))
             .put("Check", check);
-    assertThat(agent.put("/v1/catalog/register", JsonWriter.compact(registration))).startsWith("200");
+    assertThat(agent.put("/v1/catalog/register", JsonWriter.compact(registration)))
+        .startsWith("200");
   }
 
   @Test

@@ -1,13 +1,13 @@
 package org.consulkv.rollout;
 
-import java.util.stream.Stream;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Describes for people what instances have published. Any token that may register an instance can
 /// choose that text, so none of it reaches a terminal with its control characters.
@@ -19,7 +19,10 @@ public final class RolloutText {
   /// Returns the version that an instance runs, for a table; a dash if it publishes none.
   public static String version(Instance instance) {
     Publication published = instance.publication();
-    return published == null ? "-" : escaped(published.loaded().version() + (proven(published).isEmpty() ? "" : " (on probation)"));
+    return published == null
+        ? "-"
+        : escaped(
+            published.loaded().version() + (proven(published).isEmpty() ? "" : " (on probation)"));
   }
 
   /// Returns one line about one instance.
@@ -33,7 +36,9 @@ public final class RolloutText {
       text += ". Refused version " + refusal.revision().version() + ": " + refusal.reason();
     }
     if (!published.alsoRefused().isEmpty()) {
-      text += ". Stays refused: " + listed(published.alsoRefused().stream().map(Revision::version).toList());
+      text +=
+          ". Stays refused: "
+              + listed(published.alsoRefused().stream().map(Revision::version).toList());
     }
     if (!published.fault().isEmpty()) {
       text += ". Cannot load changes: " + published.fault();
@@ -65,8 +70,8 @@ public final class RolloutText {
         refusals.computeIfAbsent(text, _ -> new ArrayList<>()).add(instance.name());
       }
       if (!published.fault().isEmpty()) {
- faults.computeIfAbsent(published.fault(), _ -> new ArrayList<>()).add(instance.name());
-}
+        faults.computeIfAbsent(published.fault(), _ -> new ArrayList<>()).add(instance.name());
+      }
       Publication.Stop stop = published.stop();
       if (stop != null) {
         var stopped = new Stopped(published.prefix(), stop.reason());
@@ -75,9 +80,12 @@ public final class RolloutText {
     }
     List<String> lines = new ArrayList<>();
     refusals.forEach((text, names) -> lines.add(escaped(listed(names) + " refused " + text)));
-    earlierRefusals(instances).forEach((prefix, versions) ->
-        lines.add(escaped("Versions of \"" + prefix + "\" that stay refused: " + listed(versions))));
-    faults.forEach((fault, names) -> lines.add(escaped(listed(names) + " cannot load changes: " + fault)));
+    earlierRefusals(instances)
+        .forEach((prefix, versions) ->
+            lines.add(
+                escaped("Versions of \"" + prefix + "\" that stay refused: " + listed(versions))));
+    faults.forEach(
+        (fault, names) -> lines.add(escaped(listed(names) + " cannot load changes: " + fault)));
     stops.forEach((stopped, names) -> lines.add(escaped(stopped.describe(names))));
     return lines;
   }
@@ -97,7 +105,9 @@ public final class RolloutText {
     for (Publication published : all) {
       for (Revision refused : published.alsoRefused()) {
         if (named.add(describe(refused, published))) {
-          versions.computeIfAbsent(published.prefix(), _ -> new ArrayList<>()).add(refused.version());
+          versions
+              .computeIfAbsent(published.prefix(), _ -> new ArrayList<>())
+              .add(refused.version());
         }
       }
     }

@@ -37,9 +37,11 @@ class DoctorTest extends ExaminedCluster {
         new Case("critical no-servers c knows 3 other", t -> t.own.put("Links", List.of())),
         new Case(
             "warning config-refused w1 of web on n refused version bbb of \"app/\"",
-            t -> t.checks.add(
-                parse("{'Node':'n','CheckID':'service:w1:config','ServiceID':'w1','ServiceName':'web'}")
-                    .put("Notes", "{\"Prefix\":\"app/\",\"Refused\":{\"Version\":\"bbb\"}}"))),
+            t ->
+                t.checks.add(
+                    parse(
+                            "{'Node':'n','CheckID':'service:w1:config','ServiceID':'w1','ServiceName':'web'}")
+                        .put("Notes", "{\"Prefix\":\"app/\",\"Refused\":{\"Version\":\"bbb\"}}"))),
         new Case("warning activity-log-off outages are not tracked", t -> t.hasActivityLog = false),
         new Case(
             "critical no-leader 1 of 3 voters answered; an election needs 2",

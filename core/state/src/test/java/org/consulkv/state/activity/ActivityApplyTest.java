@@ -5,7 +5,6 @@ import static org.consulkv.state.TestStore.ALICE;
 import static org.consulkv.state.catalog.Check.CRITICAL;
 import static org.consulkv.state.catalog.Check.PASSING;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +36,7 @@ import org.consulkv.state.session.SessionCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ActivityApplyTest {
   private TestStore driver = new TestStore();
@@ -334,7 +334,23 @@ class ActivityApplyTest {
     driver.register(
         "n",
         Service.of("n", "web-1", "web", 80),
-        new Check("n", "service:web-1:config", "Configuration", PASSING, notes, "", "web-1", "", null, "", "", "", 0, Check.Definition.NONE, 0, 0));
+        new Check(
+            "n",
+            "service:web-1:config",
+            "Configuration",
+            PASSING,
+            notes,
+            "",
+            "web-1",
+            "",
+            null,
+            "",
+            "",
+            "",
+            0,
+            Check.Definition.NONE,
+            0,
+            0));
   }
 
   @Test

@@ -2,20 +2,19 @@ package org.consulkv.http.cluster.doctor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.state.agentless.AgentlessNode;
 import java.net.URLEncoder;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.state.agentless.AgentlessNode;
 
 /// Reports the versions of their configuration that instances have refused. It leaves out the
 /// reasons, which may quote values.
 final class RefusalFindings {
   /// Lists the checks that may publish a refusal (docs/reference/rollouts.md).
   static final String PATH =
-      "/v1/health/state/passing?filter="
-          + URLEncoder.encode("Notes contains `\"Refused\"`", UTF_8);
+      "/v1/health/state/passing?filter=" + URLEncoder.encode("Notes contains `\"Refused\"`", UTF_8);
 
   private static final int MAX_EVIDENCE = 300;
 

@@ -99,7 +99,8 @@ public record ActivitySelection(
       return switch (subject.kind()) {
         case KEY, LOCK -> subject.key().startsWith(prefix.encoded());
         case REFUSAL ->
- subject.key().startsWith(prefix.encoded()) || prefix.encoded().startsWith(subject.key());
+            subject.key().startsWith(prefix.encoded())
+                || prefix.encoded().startsWith(subject.key());
         case CHECK, MAINTENANCE, NODE ->
             dependencies(prefix)
                 .contains(name(subject.node(), isOfNode(subject) ? "" : subject.checkId()));
