@@ -125,6 +125,33 @@ class SupervisionTest {
         """);
   }
 
+  /// The machine does not have the address 10.2.0.1, as behind NAT.
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "agentless"})
+  void anInstancePassesOnlyWhileItsProgramListensAtItsAddress(String kind) throws Exception {
+    run(
+        kind,
+        """
+        cluster; ip address add 10.1.0.1 dev lo; ip address add 10.1.0.2 dev lo
+        listen() { sed -i "s/listen [^;]*/listen $1/" nginx.conf; }
+        listen 10.1.0.1:8080
+        $RUN -address=10.1.0.1 -check-ttl=3s -drain=0s ./web & run=$!
+        await check 'passing*'
+        $RUN -address=10.1.0.1 -id=twin true 2>twin.log & status $! 1; grep -q 'in use' twin.log
+        $RUN -address=10.1.0.2 -id=neighbor -drain=0s true
+
+        listen 127.0.0.1:8080; kill -HUP $run
+        await check 'critical*does not listen on port 8080 of 10.1.0.1'
+        listen 10.1.0.1:8080; kill -HUP $run; await check 'passing*'
+        kill $run; status $run 0
+
+        listen 127.0.0.1:8080
+        $RUN -address=10.2.0.1 -check-ttl=3s -grace=1s -drain=0s ./web & run=$!
+        await serves; await check 'critical*does not listen*'
+        listen 10.1.0.2:8080; kill -HUP $run; await check 'passing*'
+        """);
+  }
+
   @Test
   void aProgramThatDaemonizesIsStoppedWithAnExplanation() throws Exception {
     String script =

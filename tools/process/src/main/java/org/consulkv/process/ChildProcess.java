@@ -38,6 +38,8 @@ public final class ChildProcess implements AutoCloseable {
   /// Includes former descendants, which may have dropped the mark and lost their parent since.
   private final Set<ProcessHandle> known = new HashSet<>();
 
+  private volatile boolean terminating;
+
   private ChildProcess(Process process, Watchdog watchdog, ProcessMark mark) {
     this.process = process;
     this.watchdog = watchdog;
@@ -82,6 +84,11 @@ public final class ChildProcess implements AutoCloseable {
     return ended;
   }
 
+  /// Whether the program has ended, or is being terminated.
+  public boolean isEnding() {
+    return terminating || ended.isDone();
+  }
+
   /// Sends a signal to the program alone, unless it has ended.
   public void send(Signal signal) {
     signal.sendTo(process.toHandle());
@@ -96,6 +103,7 @@ public final class ChildProcess implements AutoCloseable {
   /// Kills what is left after the grace period. Returns when no process is left that could be
   /// killed.
   void terminate(Signal signal, Duration grace) throws InterruptedException {
+    terminating = true;
     long killNanos = System.nanoTime() + grace.toNanos();
     running(); // before they lose their parent
     send(signal);

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The program of `consul services run`, which may be started several times.
 ///
-/// Threading: confined to the command's thread.
+/// Threading: confined to the command's thread, except for [#child].
 public final class Program implements SupervisedProgram, AutoCloseable {
   private final List<String> command;
   private final Map<String, String> environment;
   private final SignalRelay signals;
   private final @Nullable ServicePort port;
-  private ChildProcess child;
+  private volatile ChildProcess child;
 
   /// Starts it.
   ///

@@ -2,9 +2,11 @@ package org.consulkv.supervisor;
 
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.StartingOutput;
+import org.consulkv.process.ChildProcess;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// later process registers the ID, the program runs on, and the instance is left alone.
 ///
 /// Threading: confined to the command's thread. Another one waits for the port, and then keeps the
-/// presence. A third checks the address once.
+/// presence. A third checks the address once, and a fourth follows the port.
 public final class SupervisedService implements AutoCloseable {
 
   private static final Duration PORT_POLL = Duration.ofMillis(50);
@@ -113,9 +115,11 @@ public final class SupervisedService implements AutoCloseable {
   /// Starts the heartbeats in the background, as soon as the port accepts connections.
   ///
   /// @param port null to start them at once
+  /// @param program returns the process of the last start, on any thread
   /// @param ended completes when the program has ended
   /// @param grace the time after which a closed port is a failure
-  public void passWhenReady(@Nullable ServicePort port, Future<?> ended, Duration grace) {
+  public void passWhenReady(
+      @Nullable ServicePort port, Supplier<ChildProcess> program, Future<?> ended, Duration grace) {
     Thread.ofPlatform()
         .name("presence")
         .daemon()
@@ -123,10 +127,44 @@ public final class SupervisedService implements AutoCloseable {
           if (port == null || await(port, ended, grace)) {
             if (port != null) {
               Thread.ofPlatform().name("address").daemon().start(() -> warnAboutAddress(port));
+              Thread.ofPlatform().name("port").daemon().start(() -> follow(port, program, ended));
             }
             registration.heartbeats().run(Duration.ZERO);
           }
         });
+  }
+
+  /// Keeps the instance critical while the program runs without its port.
+  private void follow(ServicePort port, Supplier<ChildProcess> program, Future<?> ended) {
+    PortState state = PortState.LISTENING;
+    ChildProcess child = program.get();
+    try {
+      while (!ended.isDone() && !registration.isReplaced()) {
+        client.clock().pause(state.pause());
+        ChildProcess current = program.get();
+        PortState next = state.next(port.probe(), child.isEnding());
+        if ((next == PortState.CLOSED) != (state == PortState.CLOSED) && !ended.isDone()) {
+          report(next == PortState.CLOSED ? notListening(port) : "");
+        }
+        state = next;
+        child = current;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void report(String problem) {
+    output.error(problem.isEmpty() ? "The program listens again" : problem);
+    try {
+      registration.setProblem(problem);
+    } catch (ClientError e) {
+      output.error("Error reporting that, will retry: " + e.text());
+    }
+  }
+
+  private static String notListening(ServicePort port) {
+    return "The program does not listen on " + port.text();
   }
 
   /// The heartbeats of an agentless instance pass whatever its address is, so no check would show a
@@ -166,14 +204,14 @@ public final class SupervisedService implements AutoCloseable {
       if (!noticed && clock.nanos() - startNanos > PORT_NOTICE.toNanos()) {
         noticed = true;
         output.error(
-            "The instance stays critical until the program listens on TCP port "
-                + port.number()
+            "The instance stays critical until the program listens on TCP "
+                + port.text()
                 + ". If it never does, correct -port or give -await-port=false");
       }
       if (clock.nanos() - renewedNanos > period.toNanos()) {
         renewedNanos = clock.nanos();
         if (renewedNanos - startNanos > grace.toNanos()) {
-          progress = "The program does not listen on port " + port.number();
+          progress = notListening(port);
         }
         announced = false;
       }

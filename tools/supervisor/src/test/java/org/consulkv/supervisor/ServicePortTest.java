@@ -23,6 +23,15 @@ class ServicePortTest {
   }
 
   @Test
+  void isOpenOnlyAtTheAddressOfTheInstance() throws IOException {
+    try (var program = new ServerSocket(0, 5, InetAddress.ofLiteral(LOOPBACK))) {
+      assertThat(new ServicePort(LOOPBACK, program.getLocalPort()).isOpen()).isTrue();
+      assertThat(new ServicePort("", program.getLocalPort()).isOpen()).isTrue();
+      assertThat(new ServicePort("127.0.0.2", program.getLocalPort()).isOpen()).isFalse();
+    }
+  }
+
+  @Test
   void reportsTheAddressOfALoadBalancer() {
     assertThat(new ServicePort("", 80).addressProblem(FOREIGN, FOREIGN).orElseThrow())
         .contains("load balancer");

@@ -72,7 +72,7 @@ public final class ServicesRun extends OneAgentCommand {
           "await-port",
           FlagKind.SWITCH,
           "true",
-          "Keeps the instance critical until -port accepts TCP connections");
+          "Keeps the instance critical unless -port accepts TCP connections");
 
   private final ConfigurationFlags configurationFlags = new ConfigurationFlags(flags);
 
@@ -100,7 +100,7 @@ public final class ServicesRun extends OneAgentCommand {
         "consul services run [options] -- PROGRAM [ARGUMENT...]",
         "Runs a program, and registers it as a service while it runs",
         """
-        The instance is healthy once PROGRAM listens on -port. It leaves discovery
+        The instance is healthy while PROGRAM listens on -port. It leaves discovery
         about 0.1 s after PROGRAM or this command dies, and is registered again
         if the agent loses it. Add a health check to notice a PROGRAM that hangs.
         HOST in the default ID is -address, or else the name of this machine.
@@ -203,7 +203,7 @@ public final class ServicesRun extends OneAgentCommand {
       throws IOException, InterruptedException {
     var over = new CompletableFuture<Void>();
     try {
-      service.passWhenReady(timing.port(), over, timing.grace());
+      service.passWhenReady(timing.port(), program::child, over, timing.grace());
       if (configuration == null) {
         CompletableFuture.anyOf(program.child().ended(), interrupt.interrupted()).join();
       } else {

@@ -42,6 +42,9 @@ public final class ServiceRegistration {
   private volatile boolean registered;
   private boolean ended;
 
+  /// Why heartbeats report a failure; empty if they pass.
+  private volatile String problem = "";
+
   /// Whether the last check of the definition is the [carrier][Registrant#carrier].
   private boolean hasCarrier;
 
@@ -136,14 +139,26 @@ public final class ServiceRegistration {
     });
   }
 
-  /// Makes the instance passing. Registers it instead if the agent does not have it, and also if
-  /// the token has changed.
+  /// Makes the heartbeats critical with this output, or passing again if it is empty, and sends
+  /// one. If that fails, the next one carries the status.
+  public void setProblem(String problem) {
+    this.problem = problem;
+    locked(() -> ended || heartbeat());
+  }
+
+  private Request beat() {
+    String current = problem;
+    return current.isEmpty() ? registrant.heartbeat(limited(), true) : fail(current);
+  }
+
+  /// Makes the instance passing, unless it has a [problem][#setProblem]. Registers it instead if
+  /// the agent does not have it, and also if the token has changed.
   ///
   /// @return false if it has registered the instance
   public boolean heartbeat() {
     return locked(() -> {
       requireNotEnded();
-      if (!registered || !registrant.isKnown(registrant.heartbeat(limited(), true))) {
+      if (!registered || !registrant.isKnown(beat())) {
         define(true);
       } else if (registrant.hasNewToken(client)
           || (hasCarrier && !registrant.renewCarrier(limited()))) {
@@ -155,10 +170,12 @@ public final class ServiceRegistration {
     });
   }
 
-  /// Creates the request of a heartbeat, without a timeout; empty unless the instance is
-  /// registered.
+  /// Creates the request of a heartbeat, without a timeout; empty unless the instance is registered
+  /// and has no problem.
   private Optional<Request> pass() {
-    return registered ? Optional.of(registrant.heartbeat(client, true)) : Optional.empty();
+    return registered && problem.isEmpty()
+        ? Optional.of(registrant.heartbeat(client, true))
+        : Optional.empty();
   }
 
   /// The name of the service.
