@@ -93,18 +93,19 @@ class KvGuardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void printsCommandsThatUndoAnInterruptedChange(boolean hasHistory) throws Exception {
+  void undoesAnInterruptedChangeAndPrintsCommandsForAKilledOne(boolean hasHistory) throws Exception {
     String script =
         """
         put app/a s3cret; mkdir files; echo -n new >files/a; echo >files/b
         export TMPDIR=$PWD
         guarded sync files app/; kill $!; finish; show app/a
-        sed -n '/^Interrupted/,$s/^  //p' log | bash -e
+        guarded sync files app/; kill -KILL $!; finish; show app/a
+        sed -n 's/^  //p' log | bash -e
         show app/a; show app/b; ! grep s3cret log
         """;
     assertThat(run(hasHistory, KEYS + SERVICE, script))
         .contains(hasHistory ? "kv rollback" : "kv import")
-        .containsSubsequence("status 1", "not undone", "app/a=new", "app/a=s3cret", "app/b=none");
+        .containsSubsequence("status 1", "was undone", "app/a=s3cret", "app/a=new", "app/a=s3cret", "app/b=none");
   }
 
   @Test
@@ -113,11 +114,68 @@ class KvGuardTest {
         """
         ! consul kv put -guard=web app/a 1
         ! consul kv put -guard=web -ttl=1m app/a 1
-        health critical; ! consul kv put -token=root -guard=web app/a 1
+        ! consul kv put -token=root -guard=wbe app/a 1
+        consul kv put -token=root -guard=wbe -guard-allow-empty app/b 1
         show app/a
         """;
     assertThat(run(true, KEYS + SecuredServer.READ_SERVICE, script))
-        .containsSubsequence("may not read all", "with -ttl", "no passing instance", "app/a=none");
+        .containsSubsequence("may not read all", "with -ttl", "-guard-allow-empty", "Success!", "app/a=none");
+  }
+
+  @Test
+  void letsARepairThroughAndTakesTheReleaseOfALockForNoChange() throws Exception {
+    String script =
+        """
+        health critical; guarded put -bake=1s app/a good; health passing; finish
+        guarded put app/a bad
+        id=$(api session/create -X PUT -d '{}' | jq -r .ID)
+        put "app/a?acquire=$id" bad; api session/destroy/$id -X PUT -o /dev/null
+        health critical; finish; show app/a
+        """;
+    assertThat(run(true, KEYS + SERVICE, script))
+        .containsSubsequence("0 of 1 passing", "Success!", "status 1", "was undone", "app/a=good");
+  }
+
+  @Test
+  void undoesALargeSyncWithASmallHeap() throws Exception {
+    String script =
+        """
+        fill() { for n in {1..34}; do head -c 400000 /dev/urandom >files/$n; done; }
+        mkdir files; fill; consul kv sync files app/ >/dev/null; cp files/7 former; fill
+        export TMPDIR=$PWD CONSUL_JAVA_OPTS=-Xmx64m
+        guarded sync files app/; health critical; finish; api 'kv/app/7?raw' | cmp - former
+        """;
+    assertThat(run(false, KEYS + SERVICE, script)).contains("status 1", "was undone");
+  }
+
+  @Test
+  void retriesAStoppedRolloutAndNeverUndoesToRefusedFiles() throws Exception {
+    String script =
+        """
+        refused() { api health/service/job | grep -q Refused; }
+        job() { consul kv "$1" -token=root -guard=job -bake=1s "${@:2}" || echo "status $?"; }
+        put app/check true
+        consul services run -token=root -name=job -config=app/:files -validate='sh {}/check' \
+          -reload=CONT -bake=1s -drain=0s -- sleep 600 2>run.log & run=$!
+        await consul health -token=root job >/dev/null
+        job put other/check true
+        put app/check "test -e $PWD/ready"; await refused
+        job put app/check false
+        mkdir source; echo -n "test -e $PWD/ready" >source/check
+        job sync source app/
+        touch ready; job sync source app/; cmp source/check files/check
+        kill $run; wait $run
+        """;
+    assertThat(run(true, KEYS + SERVICE, script))
+        .containsSubsequence(
+            "which this write does not change",
+            "status 1",
+            "had refused the former files",
+            "status 1",
+            "has refused the change",
+            "status 1",
+            "again on the canary",
+            "1 of 1 have loaded");
   }
 
   private String run(boolean hasHistory, String rules, String script) throws Exception {

@@ -8,7 +8,9 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.folder.KvPair;
+import org.consulkv.guard.GuardedWrite.Entry;
+import java.util.Arrays;
+import org.consulkv.rollout.FolderRollout;
 import org.consulkv.folder.KvWrite;
 import org.consulkv.guard.GuardedWrite.Stored;
 import org.consulkv.process.CommandError;
@@ -21,7 +23,8 @@ import org.consulkv.protocol.retry.Retries;
 import org.consulkv.rollout.Bake;
 import org.jspecify.annotations.Nullable;
 
-/// Writes keys, watches services, and undoes the write if it harms them.
+/// Writes keys, watches services, and undoes the write unless it has baked. It installs no signal
+/// handler, and takes time only from the clock of its transport.
 ///
 /// The write is a check-and-set on the values that were read, so the undo restores exactly what was
 /// replaced. The undo is all or nothing: if somebody else has changed one of the keys, restoring
@@ -33,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 public final class Guard {
-  private static final Duration RETRY = Duration.ofMillis(250);
 
   /// Leaves room within the 1,024 bytes of a message in the history.
   private static final int MAX_REASON_BYTES = 900;
@@ -45,50 +47,54 @@ public final class Guard {
   private final Options options;
   private final Output output;
 
+  private final CompletableFuture<?> interrupt = new CompletableFuture<>();
+  private final Persistence persistence;
+
   /// What the guard watches.
   ///
   /// @param allowsEmpty whether a service may have no instances
   public record Options(List<String> services, Duration bake, boolean allowsEmpty) {}
 
   /// @param lines for the commands with which a person undoes the write, which may need a temporary
-  ///   file; null for none
-  public Guard(
-      GuardedWrite write,
-      Options options,
-      Transport client,
-      @Nullable KvCommandLines lines,
-      Output output) {
+  ///     file; null for none
+  public Guard(GuardedWrite write, Options options, Transport client, @Nullable KvCommandLines lines, Output output) {
     this.options = options;
     this.write = write;
     this.keys = write.keys();
     this.client = client;
     this.lines = lines;
     this.output = output;
+    persistence = new Persistence(client.clock(), interrupt, output);
   }
 
-  /// Returns the index of the write when it has baked.
+  /// Returns the index of the write when it has baked. Call it once.
   ///
-  /// @param interrupt completes when the guard must undo the write and end
+  /// @param interrupted completes when the guard must undo the write and end
   /// @throws CommandError otherwise; it says what the keys hold now
   /// @throws ClientError if a request has failed, and nothing was written
-  public long run(CompletableFuture<?> interrupt) {
-    var services =
-        new GuardedServices(client, options.services(), options.bake(), interrupt, output);
+  public long run(CompletableFuture<?> interrupted) {
+    var _ = interrupted.whenComplete((_, _) -> interrupt.complete(null));
+    var services = new GuardedServices(client, options, keys, interrupt, output);
     Stored before = write.read(client);
     if (write instanceof GuardedWrite.OfKey single && single.isOutdated(before)) {
       throw new CommandError(
           "Error! Did not write to " + write.path() + ": CAS failed", List.of(KvWrite.CAS_HINT));
     }
-    if (write instanceof GuardedWrite.OfFolder && isWritten(before)) {
+    if (write instanceof GuardedWrite.OfFolder sync && isWritten(before) != sync.plan().isEmpty()) {
       throw conflict();
     }
-    before.pairs().values().forEach(this::requireRestorable);
     if (isWritten(before)) {
-      output.log("The key already has this value, so there is no change to guard.");
+      confirm(services, before);
       return before.index();
     }
-    services.warnAboutReaders(keys);
+    before.pairs().forEach(this::requireRestorable);
+    if (write instanceof GuardedWrite.OfFolder sync) {
+ sync.requireReversible(client);
+}
     try (var manual = new ManualUndo(write, before, client, lines)) {
+      if (interrupt.isDone()) {
+        throw new CommandError("Error! Nothing was written: the guard was interrupted");
+      }
       output.log("Ctrl-C undoes the change. " + manual.instruction());
       long index = apply(before, manual);
       output.log("Written at index " + index);
@@ -97,15 +103,53 @@ public final class Guard {
     }
   }
 
-  private void requireRestorable(KvPair pair) {
-    boolean isDeleted = write.isResult(pair.key(), null);
-    if (!pair.ttl().isEmpty()
-        || (isDeleted && (pair.health() != null || !pair.session().isEmpty()))) {
+  /// Keys that have their values already may be left from a run that was killed or has failed.
+  private void confirm(GuardedServices services, Stored before) {
+    if (services.areSettled()) {
+      if (write instanceof GuardedWrite.OfKey) {
+        output.log("The key already has this value, so there is no change to guard.");
+      }
+      return;
+    }
+    output.log("The keys have these values already. Checking that the instances run them.");
+    Optional<String> failure;
+    try {
+      failure = services.watchAgain(prefix -> lastWrite(before, prefix));
+      if (failure.isEmpty()) {
+        Stored current = persistence.repeat(() -> Optional.of(write.read(client)));
+        failure = findReplaced(current).map(key -> "Somebody else has changed " + Quoting.go(key));
+      }
+    } catch (ClientError e) {
+      failure = Optional.of(e.text());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      failure = Optional.of("The guard was interrupted");
+    }
+    if (failure.isPresent()) {
+      throw new CommandError(
+          "Error! "
+              + Quoting.printable(failure.get())
+              + "\nNothing was undone, because the keys had these values before this run."
+              + services.findRefused().map(this::wayBack).orElse(""));
+    }
+  }
+
+  /// Readers may ignore a write to a hidden name.
+  private static long lastWrite(Stored stored, String prefix) {
+    return stored.pairs().entrySet().stream()
+        .filter(it -> it.getKey().startsWith(prefix) && !("/" + it.getKey()).contains("/."))
+        .mapToLong(it -> it.getValue().modifyIndex())
+        .max()
+        .orElse(0);
+  }
+
+  private void requireRestorable(String key, Entry entry) {
+    if (entry.hasTtl() || (entry.isBound() && write.isResult(key, null))) {
       throw new CommandError(
           "Error! Nothing was written: -guard could not restore the "
-              + (pair.ttl().isEmpty() ? "lock or health checks" : "TTL")
+              + (entry.hasTtl() ? "TTL" : "lock or health checks")
               + " of "
-              + Quoting.go(pair.key()));
+              + Quoting.go(key));
     }
   }
 
@@ -119,9 +163,9 @@ public final class Guard {
       output.error("Warning! The outcome of the write is unknown; checking: " + e.text());
     }
     try {
-      return persistently(() -> Optional.of(applyAgain(before)));
+      return persistence.repeat(() -> Optional.of(applyAgain(before)));
     } catch (ClientError | InterruptedException e) {
-      throw manual.needed("Error! The change may have been written, and is not guarded", e);
+      throw manual.needed("Error! The change may have been written, and could not be undone", e);
     }
   }
 
@@ -139,7 +183,7 @@ public final class Guard {
     }
     // Deletions leave no index to read, so this takes the least that they can have had.
     return current.pairs().values().stream()
-        .mapToLong(KvPair::modifyIndex)
+        .mapToLong(Entry::modifyIndex)
         .min()
         .orElse(before.index() + 1);
   }
@@ -151,63 +195,70 @@ public final class Guard {
 
   private void judge(GuardedServices services, Stored before, long index, ManualUndo manual) {
     try {
-      Optional<Bake.Verdict> end = services.watch(keys, index);
-      if (end.orElse(null) instanceof Bake.Failed failed) {
-        CommandError outcome = undo(failed.reason(), before, index, manual);
+      Optional<String> failure = watch(services, index);
+      if (failure.isPresent()) {
+        // The cause is printed at once, because the undo may have to wait for the cluster.
+        output.error("Error! " + Quoting.printable(failure.get()));
+        requireAcceptedBefore(services);
+        String message =
+            "Guard undid the change at index " + index + ": " + Quoting.head(failure.get(), MAX_REASON_BYTES);
+        String outcome = persistence.repeat(() -> tryUndo(before, message));
         services.awaitRecovery().ifPresent(line -> output.error("Warning! " + line));
-        throw outcome;
+        throw new CommandError(outcome);
+      }
+    } catch (ClientError | InterruptedException e) {
+      throw manual.needed("Error! The change could not be undone", e);
+    }
+  }
+
+  /// Returns why the write must be undone, or empty if it has baked.
+  private Optional<String> watch(GuardedServices services, long index) throws InterruptedException {
+    try {
+      Optional<String> failure = services.watch(index);
+      if (failure.isPresent()) {
+        return failure;
       }
       Optional<String> replaced =
-          findReplaced(persistently(() -> Optional.of(write.read(client))), index);
+          findReplaced(persistence.repeat(() -> Optional.of(write.read(client))));
       if (replaced.isPresent()) {
         throw new CommandError(
             "Error! Somebody else has changed "
                 + Quoting.go(replaced.get())
                 + " before this change had baked. Their change stays, and nothing was undone.");
       }
-      if (end.orElse(null) instanceof Bake.Stopped stopped) {
-        throw manual.needed(stopped(stopped, index));
-      }
-    } catch (ClientError | InterruptedException e) {
-      throw manual.needed("Error! The change stays in place, and has not baked", e);
+      return Optional.empty();
+    } catch (ClientError e) {
+      return Optional.of("The change could not be guarded: " + e.text());
     }
   }
 
-  /// Readers start a new rollout after any write to their folder, and make no file of a hidden key.
-  private String stopped(Bake.Stopped stopped, long index) {
-    return "Error! The rollout has stopped: "
-        + Quoting.printable(stopped.reason())
-        + "\nThe change is not undone, and only some instances run it. Any write to the folder"
-        + " resumes the rollout, such as:\n  "
-        + (lines == null ? "consul kv put" : lines.start("put"))
-        + " -- "
-        + ShellWords.quote(stopped.prefix() + ".resume")
-        + " "
-        + index;
+  /// An undo to refused files would give them another canary, or a new instance.
+  private void requireAcceptedBefore(GuardedServices services) {
+    Optional<FolderRollout> refused = services.findRefused();
+    if (refused.isPresent()) {
+      throw new CommandError(
+          "The change was not undone, because the instances had refused the former files."
+              + wayBack(refused.get()));
+    }
   }
 
-  /// Returns the error with which the command ends. The cause is printed at once, because the undo
-  /// may have to wait for the cluster.
-  private CommandError undo(String reason, Stored before, long index, ManualUndo manual) {
-    output.error("Error! " + Quoting.printable(reason));
-    String message =
-        "Guard undid the change at index " + index + ": " + Quoting.head(reason, MAX_REASON_BYTES);
-    try {
-      return new CommandError(persistently(() -> tryUndo(before, index, message)));
-    } catch (ClientError | InterruptedException e) {
-      return manual.needed("Error! The change could not be undone", e);
-    }
+  private String wayBack(FolderRollout rollout) {
+    long index = rollout.lastGoodIndex();
+    return lines == null || index == 0
+        ? "\nWrite files that work."
+        : "\nWrite files that work. To get the last such files from the history, "
+            + lines.rollback("-recurse -at=" + index, rollout.prefix());
   }
 
   /// Returns the outcome for the user, or empty if the keys must be read again.
-  private Optional<String> tryUndo(Stored before, long index, String message) {
+  private Optional<String> tryUndo(Stored before, String message) {
     String restored = "The change was undone: the former values are restored.";
     Stored current = write.read(client);
     if (keys.stream()
         .allMatch(key -> hasSameContent(before.pairs().get(key), current.pairs().get(key)))) {
       return Optional.of(restored);
     }
-    Optional<String> replaced = findReplaced(current, index);
+    Optional<String> replaced = findReplaced(current);
     if (replaced.isPresent()) {
       return Optional.of(
           "The change was not undone, because somebody else has changed "
@@ -219,53 +270,20 @@ public final class Guard {
         : Optional.empty();
   }
 
-  private static boolean hasSameContent(@Nullable KvPair one, @Nullable KvPair other) {
+  private static boolean hasSameContent(@Nullable Entry one, @Nullable Entry other) {
     if (one == null || other == null) {
       return one == null && other == null;
     }
-    return one.base64().equals(other.base64()) && one.flags() == other.flags();
+    return Arrays.equals(one.value(), other.value()) && one.flags() == other.flags();
   }
 
   private boolean isWritten(Stored stored) {
-    return keys.stream().allMatch(key -> write.isResult(key, stored.pairs().get(key)));
+    return findReplaced(stored).isEmpty();
   }
 
-  /// Returns a key that is no longer as the write at this index has left it.
-  private Optional<String> findReplaced(Stored current, long index) {
-    return keys.stream()
-        .filter(key -> {
-          KvPair pair = current.pairs().get(key);
-          return !write.isResult(key, pair) || (pair != null && pair.modifyIndex() != index);
-        })
-        .findFirst();
-  }
-
-  /// Repeats an attempt through an outage, and while it returns empty.
-  private <T> T persistently(Supplier<Optional<T>> attempt) throws InterruptedException {
-    ClientClock clock = client.clock();
-    long startNanos = clock.nanos();
-    boolean hasWarned = false;
-    while (true) {
-      ClientError error = new ClientError("other keys of the folder keep changing");
-      try {
-        Optional<T> result = attempt.get();
-        if (result.isPresent()) {
-          return result.get();
-        }
-      } catch (ClientError e) {
-        if (!e.kind().isOutage()) {
-          throw e;
-        }
-        if (!hasWarned) {
-          output.error("Warning! Waiting for the cluster: " + e.text());
-          hasWarned = true;
-        }
-        error = e;
-      }
-      if (clock.since(startNanos).compareTo(GuardedServices.OUTAGE_TIMEOUT) >= 0) {
-        throw error;
-      }
-      clock.pause(Retries.pauseAfter(clock, RETRY, error));
-    }
+  /// Returns a key that does not have the content of the write. Its index says nothing, because a
+  /// lock changes that too.
+  private Optional<String> findReplaced(Stored current) {
+    return keys.stream().filter(key -> !write.isResult(key, current.pairs().get(key))).findFirst();
   }
 }

@@ -3,10 +3,20 @@ package org.consulkv.guard;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.TreeMap;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.consulkv.folder.FolderWatch;
+import org.consulkv.rollout.FolderRollout;
+import org.consulkv.rollout.Revision;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Response;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +47,7 @@ final class GuardedServices {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   /// Of a longer time between two lists, the rest was an election or a pause, and does not count.
-  private static final Duration MAX_WATCHED = Duration.ofMillis(1500);
+  private static final Duration MAX_WATCHED = Duration.ofMillis(1400);
 
   /// Limits the requests for a service that changes all the time.
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -47,73 +57,77 @@ final class GuardedServices {
   /// How long the guard waits for readers to recover after an undo.
   private static final Duration RECOVERY = Duration.ofSeconds(20);
 
+  private static final int FORBIDDEN = 403;
+
   private final Transport client;
   private final ClientClock clock;
   private final Duration time;
   private final Output output;
   private final CompletableFuture<?> interrupt;
-  private final Map<String, List<Instance>> before = new LinkedHashMap<>();
+  private final Collection<String> keys;
+  private final List<Service> services = new ArrayList<>();
+
+  /// The retries of this run by folder. Services that share a folder share its retry.
+  private final Map<String, Revision> retries = new HashMap<>();
 
   /// Notes the instances before the write.
   ///
-  /// @throws CommandError if a service could not show the effect of a write
-  GuardedServices(
-      Transport client,
-      List<String> names,
-      Duration time,
-      CompletableFuture<?> interrupt,
-      Output output) {
-    this.interrupt = interrupt;
+  /// @param keys those that the write is about
+  /// @throws CommandError if the services could not show the effect of the write
+  GuardedServices(Transport client, Guard.Options options, Collection<String> keys, CompletableFuture<?> interrupt, Output output) {
     this.client = client;
     clock = client.clock();
-    this.time = time;
+    time = options.bake();
+    this.keys = keys;
+    this.interrupt = interrupt;
     this.output = output;
-    for (String name : names) {
+    for (String name : options.services()) {
       InstanceList list = InstanceList.read(client, name);
       if (list.isFiltered()) {
         throw new CommandError(
             "Error! Nothing was written: " + hiddenInstances(name),
             List.of("-guard needs service:read for the service, and node:read for its nodes."));
       }
-      if (list.instances().stream().noneMatch(it -> it.state() == Instance.State.PASSING)) {
+      if (!list.instances().isEmpty()) {
+        services.add(new Service(name, list));
+      } else if (options.allowsEmpty()) {
+        output.error("Warning! Service " + Quoting.go(name) + " has no instances to guard");
+      } else {
         throw new CommandError(
-            "Error! Nothing was written: service " + Quoting.go(name) + " has no passing instance",
+            "Error! Nothing was written: service " + Quoting.go(name) + " has no instances",
             List.of(
-                list.instances().isEmpty()
-                    ? "Check the name, and that the token has service:read and node:read."
-                    : "To repair a service that is down, write without -guard."));
+                "Check the name, and that the token has service:read and node:read. To write"
+                    + " before the first instance starts, add -guard-allow-empty."));
       }
-      before.put(name, list.instances());
     }
+    if (!keys.isEmpty() && !services.isEmpty() && services.stream().allMatch(Service::readsOtherKeys)) {
+      throw new CommandError(
+          "Error! Nothing was written: " + services.getFirst().otherKeys(),
+          List.of("Check the key and the service, or add a -guard for a service that reads it."));
+    }
+    services.stream()
+        .filter(it -> it.rollouts.isEmpty() && it.published().findAny().isPresent())
+        .forEach(it -> output.error("Warning! " + it.otherKeys()));
   }
 
   private static String hiddenInstances(String service) {
     return "the token may not read all instances of service " + Quoting.go(service);
   }
 
-  /// Warns of what makes the guard protect less than its user probably expects.
-  void warnAboutReaders(Collection<String> keys) {
-    before.forEach((name, instances) -> {
-      List<Publication> all =
-          instances.stream().map(Instance::publication).filter(Objects::nonNull).toList();
-      List<Publication> readers =
-          all.stream()
-              .filter(it -> keys.stream().anyMatch(key -> it.prefixes().anyMatch(key::startsWith)))
-              .toList();
-      if (readers.isEmpty() && !all.isEmpty()) {
-        output.error(
-            "Warning! The instances of "
-                + name
-                + " read "
-                + all.getFirst().prefixes().map(Quoting::go).collect(Collectors.joining(", "))
-                + ", which this write does not change");
-      } else if (readers.stream().anyMatch(it -> it.stop() != null && it.stop().isFailure())) {
-        output.error(
-            "Warning! The last change has failed in "
-                + name
-                + ", and an undo would return to it, not to what the other instances run");
-      }
-    });
+  /// Returns a folder whose files were refused before the write.
+  Optional<FolderRollout> findRefused() {
+    return services.stream()
+        .flatMap(it -> it.rollouts.stream())
+        .filter(it -> it.halt().filter(FolderRollout.Halt::isRefusal).isPresent())
+        .findFirst();
+  }
+
+  /// Whether the services passed with the present keys, so that a run without a write is done.
+  boolean areSettled() {
+    return services.stream()
+        .allMatch(service ->
+            service.before.stream().anyMatch(it -> it.state() == Instance.State.PASSING)
+                && service.rollouts.stream().allMatch(FolderRollout::isComplete));
   }
 
   /// After an undo, waits until the readers that passed before the write pass again. One that still
@@ -122,16 +136,16 @@ final class GuardedServices {
   /// @return a line for the user about one that has not recovered; empty if all have
   Optional<String> awaitRecovery() throws InterruptedException {
     long startNanos = clock.nanos();
-    for (Map.Entry<String, List<Instance>> service : before.entrySet()) {
+    for (Service service : services) {
       Set<String> readers = new HashSet<>();
-      service.getValue().stream()
+      service.before.stream()
           .filter(it -> it.publication() != null && it.state() == Instance.State.PASSING)
           .forEach(it -> readers.add(it.name()));
       var cursor = new QueryCursor();
       while (!readers.isEmpty() && !interrupt.isDone()) {
         InstanceList list;
         try {
-          list = InstanceList.next(client, service.getKey(), cursor, ROUND);
+          list = InstanceList.next(client, service.name, cursor, ROUND);
         } catch (ClientError e) {
           return Optional.of("It is unknown whether the instances have recovered: " + e.text());
         }
@@ -153,23 +167,49 @@ final class GuardedServices {
     return Optional.empty();
   }
 
-  /// Returns empty when the write has baked in all services, or else the verdict that ends it.
+  /// Returns empty when the write at an index has baked in all services, or else why it has not.
+  Optional<String> watch(long index) throws InterruptedException {
+    return watch(
+        services.stream().map(it -> new Watch(it, new Bake(it.before, keys, index, time))).toList());
+  }
+
+  /// As [#watch(long)], for keys that have their values already. It retries a stopped rollout.
   ///
-  /// @throws ClientError if a service could not be read for [#OUTAGE_TIMEOUT]
-  Optional<Bake.Verdict> watch(Collection<String> keys, long index) throws InterruptedException {
-    List<Service> services =
-        before.entrySet().stream()
-            .map(it -> new Service(it.getKey(), new Bake(it.getValue(), keys, index, time)))
-            .toList();
-    while (true) {
-      if (interrupt.isDone()) {
-        return Optional.of(new Bake.Failed("Interrupted"));
+  /// @param lastWrite returns an index that the readers of a prefix must reach, or 0
+  Optional<String> watchAgain(ToLongFunction<String> lastWrite) throws InterruptedException {
+    List<Watch> watches = new ArrayList<>();
+    for (Service service : services) {
+      long reached = service.rollouts.stream().mapToLong(FolderRollout::folderIndex).max().orElse(0);
+      var bake = new Bake(service.before, keys, reached + 1, time);
+      for (FolderRollout rollout : service.rollouts) {
+        Revision newest = rollout.newest();
+        long written = lastWrite.applyAsLong(rollout.prefix());
+        FolderRollout.Halt halt = rollout.halt().orElse(null);
+        if (written > newest.index()) {
+          bake.follow(rollout.prefix(), new Revision("", written));
+        } else if (halt == null) {
+          bake.follow(rollout.prefix(), newest);
+        } else if (halt.mayRetry()) {
+          bake.retried(rollout.prefix(), retry(rollout.prefix(), newest.version()));
+        } else {
+          return Optional.of("The rollout has stopped: " + halt.reason());
+        }
       }
+      watches.add(new Watch(service, bake));
+    }
+    return watch(watches);
+  }
+
+  /// @throws ClientError if a service could not be read for [#OUTAGE_TIMEOUT], or a retry failed
+  private Optional<String> watch(List<Watch> watches) throws InterruptedException {
+    while (!interrupt.isDone()) {
       boolean isBaked = true;
-      for (Service service : services) {
-        Bake.Verdict verdict = service.next(ROUND.dividedBy(services.size())).orElse(null);
-        if (verdict instanceof Bake.Failed || verdict instanceof Bake.Stopped) {
-          return Optional.of(verdict);
+      for (Watch watch : watches) {
+        Bake.Verdict verdict = watch.next(ROUND.dividedBy(watches.size())).orElse(null);
+        if (verdict instanceof Bake.Failed(String reason)) {
+          return Optional.of(reason);
+        } else if (verdict instanceof Bake.Retry(String prefix, String version)) {
+          watch.bake.retried(prefix, retry(prefix, version));
         }
         isBaked &= verdict instanceof Bake.Healthy healthy && healthy.isBaked();
       }
@@ -178,13 +218,106 @@ final class GuardedServices {
       }
       clock.pause(PAUSE);
     }
+    return Optional.of("The guard was interrupted before the change had baked");
+  }
+
+  /// Writes the retry key. Its flags differ each time, because an equal write gets no new index.
+  private Revision retry(String prefix, String version) throws InterruptedException {
+    Revision done = retries.get(prefix);
+    if (done != null) {
+      return done;
+    }
+    output.log("The instances have not accepted these files before. Trying them again on the canary.");
+    String key = prefix + FolderWatch.RETRY_KEY;
+    byte[] value = version.getBytes(UTF_8);
+    long flags = clock.now().toEpochMilli();
+    var write = new GuardedWrite.OfKey(key, value, flags, OptionalLong.empty(), "");
+    long index =
+        new Persistence(clock, interrupt, output)
+            .repeat(() -> write.apply(client, write.read(client)).stream().boxed().findFirst());
+    var retry = new Revision(version, index);
+    retries.put(prefix, retry);
+    return retry;
+  }
+
+  /// Returns no limit if the token may not list the folder.
+  private long folderIndex(String prefix) {
+    try (Response response =
+        client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("keys", "").param("separator", "/").send()) {
+      if (response.status() == FORBIDDEN) {
+        return Long.MAX_VALUE - 1;
+      }
+      response.expect(200, 404);
+      return Response.parseIndex(response.header("X-Consul-Index"));
+    }
+  }
+
+  /// Returns the instances without the indexes that they publish for another cluster.
+  private static List<Instance> instances(InstanceList list) {
+    return list.instances().stream()
+        .map(it ->
+            it.publication() instanceof Publication published
+                ? new Instance(it.node(), it.id(), it.createIndex(), it.state(), it.problem(), published.inCluster(list.cluster()))
+                : it)
+        .toList();
+  }
+
+  /// A service before the write.
+  ///
+  /// Threading: confined to one thread.
+  private final class Service {
+    private final String name;
+    private final String cluster;
+    private final List<Instance> before;
+    private final List<FolderRollout> rollouts = new ArrayList<>();
+
+    Service(String name, InstanceList list) {
+      this.name = name;
+      cluster = list.cluster();
+      before = instances(list);
+      Map<String, List<Instance>> readers = new TreeMap<>();
+      for (Instance instance : before) {
+        if (instance.publication() instanceof Publication published
+            && published.prefixes().anyMatch(it -> keys.stream().anyMatch(key -> key.startsWith(it)))) {
+          readers.computeIfAbsent(published.prefix(), _ -> new ArrayList<>()).add(instance);
+        }
+      }
+      readers.forEach((prefix, group) -> {
+        long index =
+            group.stream()
+                .flatMap(it -> Stream.ofNullable(it.publication()))
+                .flatMap(Publication::prefixes)
+                .distinct()
+                .mapToLong(GuardedServices.this::folderIndex)
+                .max()
+                .orElseThrow();
+        rollouts.add(new FolderRollout(prefix, group, index));
+      });
+    }
+
+    Stream<Publication> published() {
+      return before.stream().flatMap(it -> Stream.ofNullable(it.publication()));
+    }
+
+    boolean readsOtherKeys() {
+      return rollouts.isEmpty() && published().count() == before.size();
+    }
+
+    String otherKeys() {
+      return "the instances of "
+          + name
+          + " read "
+          + published().flatMap(Publication::prefixes).distinct().map(Quoting::go).collect(Collectors.joining(", "))
+          + ", which this write does not change";
+    }
   }
 
   /// The watch of one service.
   ///
   /// Threading: confined to one thread.
-  private final class Service {
+  private final class Watch {
     private final String name;
+    private final String cluster;
     private final Bake bake;
     private final QueryCursor cursor = new QueryCursor();
     private boolean isLost;
@@ -192,12 +325,16 @@ final class GuardedServices {
     private long reportedNanos;
     private String reported = "";
 
-    Service(String name, Bake bake) {
-      this.name = name;
+    /// Whether the last list may be old: that from before the write, or one that ended a pause.
+    private boolean isBehind = true;
+
+    Watch(Service service, Bake bake) {
+      name = service.name;
+      cluster = service.cluster;
       this.bake = bake;
     }
 
-    /// Returns empty if the instances cannot be read now.
+    /// Returns empty if the present instances are unknown.
     Optional<Bake.Verdict> next(Duration wait) throws InterruptedException {
       InstanceList list;
       try {
@@ -207,16 +344,26 @@ final class GuardedServices {
         }
       } catch (ClientError e) {
         lose(e);
-        clock.pause(Retries.pauseAfter(clock, wait, e));
+        clock.await(interrupt, Retries.pauseAfter(clock, wait, e));
         return Optional.empty();
       }
+      if (!cluster.isEmpty() && !list.cluster().isEmpty() && !cluster.equals(list.cluster())) {
+        return Optional.of(new Bake.Failed("The cluster was restored or replaced meanwhile"));
+      }
       Duration gap = clock.since(seenNanos);
-      Duration watched = gap.compareTo(MAX_WATCHED) < 0 ? gap : MAX_WATCHED;
-      Bake.Verdict verdict = bake.observe(list.instances(), isLost ? Duration.ZERO : watched);
+      boolean isLate = gap.compareTo(MAX_WATCHED) > 0;
+      Duration watched = isLost ? Duration.ZERO : isLate ? MAX_WATCHED : gap;
+      Bake.Verdict verdict = bake.observe(instances(list), watched, isLost || isLate || isBehind);
+      // A response may have waited through a pause of this process, so the next one is asked anew.
+      isBehind = isLate && !isBehind && !isLost;
       seenNanos = clock.nanos();
       isLost = false;
+      if (isBehind) {
+        cursor.reset();
+      }
       if (verdict instanceof Bake.Healthy healthy) {
         report(healthy);
+        return isBehind ? Optional.empty() : Optional.of(verdict);
       }
       return Optional.of(verdict);
     }

@@ -3,7 +3,13 @@ package org.consulkv.guard;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.base.digest.Sha256;
+import org.consulkv.process.CommandError;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -25,12 +31,19 @@ import org.jspecify.annotations.Nullable;
 public sealed interface GuardedWrite {
 
   /// Those keys of the write that exist at an index.
-  record Stored(long index, Map<String, KvPair> pairs) {}
+  record Stored(long index, Map<String, Entry> pairs) {}
+
+  /// What a guard needs to know of a key.
+  ///
+  /// @param value in a folder, only a digest if it is neither the former value nor the written one
+  /// @param isBound whether it has a lock or health checks
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Entry(byte[] value, long flags, long modifyIndex, boolean hasTtl, boolean isBound) {}
 
   /// The key, or the prefix of the folder.
   String path();
 
-  /// The keys that it writes or deletes.
+  /// The keys that it writes or deletes. Without any, those that it finds as they should be.
   SortedSet<String> keys();
 
   Stored read(Transport client);
@@ -38,7 +51,7 @@ public sealed interface GuardedWrite {
   /// Whether a key has the content that this write gives it.
   ///
   /// @param pair null if the key does not exist
-  boolean isResult(String key, @Nullable KvPair pair);
+  boolean isResult(String key, @Nullable Entry pair);
 
   /// Returns the index of the write, or empty if somebody else has written first.
   OptionalLong apply(Transport client, Stored before);
@@ -46,12 +59,13 @@ public sealed interface GuardedWrite {
   /// Returns false if somebody else has written since `current` was read.
   boolean restore(Transport client, Stored current, Stored before, String reason);
 
-  private static Stored download(Request request, SortedSet<String> keys) {
+  private static Stored download(Request request, SortedSet<String> keys, Function<KvPair, byte[]> value) {
     try (Response response = KvPair.orExplained(request.param("details", "").send())) {
-      Map<String, KvPair> pairs = new TreeMap<>();
+      Map<String, Entry> pairs = new TreeMap<>();
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (keys.contains(pair.key())) {
-          pairs.put(pair.key(), pair);
+          boolean isBound = pair.health() != null || !pair.session().isEmpty();
+pairs.put(pair.key(), new Entry(value.apply(pair), pair.flags(), pair.modifyIndex(), !pair.ttl().isEmpty(), isBound));
         }
       }
       return new Stored(Response.parseIndex(response.header("X-Consul-Index")), pairs);
@@ -74,7 +88,7 @@ public sealed interface GuardedWrite {
 
     @Override
     public Stored read(Transport client) {
-      return download(client.withTimeout(TIMEOUT).get(url()), keys());
+      return download(client.withTimeout(TIMEOUT).get(url()), keys(), KvPair::value);
     }
 
     private String url() {
@@ -82,7 +96,7 @@ public sealed interface GuardedWrite {
     }
 
     @Override
-    public boolean isResult(String key, @Nullable KvPair pair) {
+    public boolean isResult(String key, @Nullable Entry pair) {
       return pair != null && pair.flags() == flags && Arrays.equals(pair.value(), value);
     }
 
@@ -119,7 +133,7 @@ public sealed interface GuardedWrite {
 
     private Request reverse(Transport client, Stored before) {
       Transport limited = client.withTimeout(TIMEOUT);
-      KvPair former = before.pairs().get(path);
+      Entry former = before.pairs().get(path);
       return former == null
           ? limited.delete(url())
           : KvWrite.put(limited, path, former.value(), former.flags());
@@ -131,7 +145,7 @@ public sealed interface GuardedWrite {
     }
 
     private long modifyIndex(Stored stored) {
-      KvPair pair = stored.pairs().get(path);
+      Entry pair = stored.pairs().get(path);
       return pair == null ? 0 : pair.modifyIndex();
     }
   }
@@ -144,6 +158,12 @@ public sealed interface GuardedWrite {
       implements GuardedWrite {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    /// The keys with which writers, readers and locks signal to each other.
+    private static final Pattern SIGNAL = Pattern.compile("(?s)(.*/)?\\.(now|lock|\\..*)");
+
+    /// Every server accepts a sync of this size.
+    private static final long SMALL_BYTES = 1 << 20;
+
     @Override
     public String path() {
       return folder.prefix();
@@ -154,18 +174,34 @@ public sealed interface GuardedWrite {
       SortedSet<String> keys = new TreeSet<>();
       plan.writes().keySet().forEach(name -> keys.add(path() + name));
       plan.deletions().forEach(name -> keys.add(path() + name));
+      if (plan.isEmpty()) {
+        plan.before().keySet().stream()
+            .filter(name -> !SIGNAL.matcher(name).matches())
+            .forEach(name -> keys.add(path() + name));
+      }
       return keys;
     }
 
     @Override
     public Stored read(Transport client) {
-      return download(SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys());
+      return download(SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys(), this::shared);
+    }
+
+    /// The plan may fill most of the heap, so the guard holds no further copy of a value.
+    private byte[] shared(KvPair pair) {
+      String name = pair.key().substring(path().length());
+      byte[] value = pair.value();
+      return Stream.of(plan.writes(), plan.before())
+          .flatMap(values -> Stream.ofNullable(values.get(name)))
+          .filter(known -> Arrays.equals(known, value))
+          .findFirst()
+          .orElseGet(() -> Sha256.of(value));
     }
 
     @Override
-    public boolean isResult(String key, @Nullable KvPair pair) {
+    public boolean isResult(String key, @Nullable Entry pair) {
       String name = key.substring(path().length());
-      byte[] value = plan.writes().get(name);
+      byte[] value = (plan.isEmpty() ? plan.before() : plan.writes()).get(name);
       return pair == null
           ? value == null
           : Arrays.equals(pair.value(), value)
@@ -179,6 +215,29 @@ public sealed interface GuardedWrite {
 
     @Override
     public boolean restore(Transport client, Stored current, Stored before, String reason) {
+      return send(client, reverse(), Long.toString(current.index()), reason).isPresent();
+    }
+
+    /// The limit of a sync depends on the server's heap. So an undo that is larger than the write is
+    /// sent once with an index that is long past, which changes nothing.
+    void requireReversible(Transport client) {
+      SyncPlan reverse = reverse();
+      if (bytes(reverse) > Math.max(bytes(plan), SMALL_BYTES)) {
+        try {
+          var _ = send(client, reverse, "1", "");
+        } catch (ClientError e) {
+          throw new CommandError(
+              "Error! Nothing was written: -guard could not undo this change: " + e.text(),
+              List.of("If it is too large, change fewer keys at a time."));
+        }
+      }
+    }
+
+    private static long bytes(SyncPlan changes) {
+      return changes.writes().values().stream().mapToLong(value -> value.length).sum();
+    }
+
+    private SyncPlan reverse() {
       SortedMap<String, byte[]> writes = new TreeMap<>();
       SortedSet<String> deletions = new TreeSet<>();
       for (String key : keys()) {
@@ -190,8 +249,7 @@ public sealed interface GuardedWrite {
           writes.put(name, former);
         }
       }
-      var reverse = new SyncPlan(plan.writes(), writes, deletions, 0);
-      return send(client, reverse, Long.toString(current.index()), reason).isPresent();
+      return new SyncPlan(plan.writes(), writes, deletions, 0);
     }
 
     /// Each key gets the flags that it had in [#folder].

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.io.Writer;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// temporary file: they may be secrets, which must not appear in the log of a pipeline. The file
 /// remains if the process is killed, or ends with an error that [refers to it][#needed].
 ///
-/// Threading: confined to one thread, except [#instruction].
+/// Threading: confined to one thread.
 final class ManualUndo implements AutoCloseable {
   private static final int MAX_LISTED_KEYS = 5;
 
@@ -69,15 +72,7 @@ final class ManualUndo implements AutoCloseable {
       GuardedWrite write, GuardedWrite.Stored before, KvCommandLines lines) {
     List<String> commands = new ArrayList<>();
     if (!before.pairs().isEmpty()) {
-      List<JsonObject> export =
-          before.pairs().values().stream()
-              .map(pair ->
-                  new JsonObject()
-                      .put("key", pair.key())
-                      .put("flags", pair.flags())
-                      .put("value", pair.base64()))
-              .toList();
-      Path file = save(".json", JsonWriter.compact(export));
+      Path file = save(".json", out -> export(before, out));
       commands.add(lines.start("import") + " " + ShellWords.quote("@" + file));
     }
     List<String> created =
@@ -86,17 +81,39 @@ final class ManualUndo implements AutoCloseable {
     if (created.size() <= MAX_LISTED_KEYS) {
       created.forEach(key -> commands.add(delete + ShellWords.quote(key)));
     } else {
-      Path file = save(".keys", String.join("\0", created));
+      Path file = save(".keys", out -> out.write(String.join("\0", created)));
       commands.add("xargs -0 -n 1 " + delete + "< " + ShellWords.quote(file.toString()));
     }
     return commands;
   }
 
-  private Path save(String suffix, String text) {
+  /// Encodes one value at a time, because all together may not fit into the heap.
+  private static void export(GuardedWrite.Stored before, Writer out) throws IOException {
+    String separator = "[";
+    for (Map.Entry<String, GuardedWrite.Entry> pair : before.pairs().entrySet()) {
+      JsonObject entry =
+          new JsonObject()
+              .put("key", pair.getKey())
+              .put("flags", pair.getValue().flags())
+              .put("value", Base64.getEncoder().encodeToString(pair.getValue().value()));
+      out.write(separator + JsonWriter.compact(entry));
+      separator = ",";
+    }
+    out.write("]");
+  }
+
+  private interface Content {
+    void writeTo(Writer out) throws IOException;
+  }
+
+  private Path save(String suffix, Content content) {
     try {
       Path file = Files.createTempFile(TemporaryFile.directory(), "consul-undo-", suffix);
       files.add(file);
-      return Files.write(file, text.getBytes(UTF_8));
+      try (Writer out = Files.newBufferedWriter(file, UTF_8)) {
+ content.writeTo(out);
+}
+ return file;
     } catch (IOException e) {
       close();
       throw new CommandError(

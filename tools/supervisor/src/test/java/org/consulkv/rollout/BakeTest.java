@@ -21,7 +21,7 @@ class BakeTest {
   @Test
   void countsOnlyTheTimeThatWasWatched() {
     Bake bake = after(plain("a", PASSING));
-    assertThat(bake.observe(List.of(plain("a", PASSING)), Duration.ofSeconds(20)))
+    assertThat(bake.observe(List.of(plain("a", PASSING)), Duration.ofSeconds(20), false))
         .isEqualTo(new Bake.Healthy(Duration.ofSeconds(40), false, 0, 0, 1, 1));
     assertThat(isBaked(bake, plain("a", PASSING))).isTrue();
   }
@@ -49,11 +49,80 @@ class BakeTest {
   }
 
   @Test
-  void ignoresMaintenanceDeregistrationAndEarlierFailures() {
-    Bake bake =
-        after(plain("a", PASSING), plain("b", PASSING), plain("c", PASSING), plain("d", FAILING));
-    Instance refusing = reader("d", FAILING, refused(OLD, WRITE));
-    assertThat(isBaked(bake, plain("a", PASSING), plain("b", MAINTENANCE), refusing)).isTrue();
+  void ignoresMaintenanceDeregistrationAndEarlierFailuresWhileHalfAsManyServe() {
+    Instance a = plain("a", PASSING);
+    Instance b = plain("b", PASSING);
+    Instance down = reader("e", FAILING, OLD);
+    Bake bake = after(a, b, plain("c", PASSING), plain("d", PASSING), down);
+    assertThat(isBaked(bake, a, b, plain("c", MAINTENANCE), down)).isTrue();
+    assertThat(see(bake, a)).isEqualTo(new Bake.Failed("only 1 of the former 4 instances still serve"));
+  }
+
+  @Test
+  void failsIfAnInstanceDisappearsUnseenUnlessItWasDraining() {
+    Instance a = plain("a", PASSING);
+    assertThat(after(a, plain("b", PASSING)).observe(List.of(a), TIME, true))
+        .isInstanceOf(Bake.Failed.class);
+    Bake bake = after(a, plain("b", PASSING));
+    assertThat(isBaked(bake, a, plain("b", MAINTENANCE))).isTrue();
+    assertThat(bake.observe(List.of(a), TIME, true)).isInstanceOf(Bake.Healthy.class);
+  }
+
+  @Test
+  void aRepairBakesFromTheMomentThatAnInstancePasses() {
+    Bake bake = after(plain("a", FAILING));
+    assertThat(isBaked(bake, plain("a", FAILING))).isFalse();
+    assertThat(isBaked(bake, plain("a", PASSING))).isFalse();
+    assertThat(isBaked(bake, plain("a", PASSING))).isTrue();
+    assertThat(see(bake, plain("a", FAILING))).isInstanceOf(Bake.Failed.class);
+
+    Bake futile = after(plain("a", FAILING));
+    assertThat(isBaked(futile, plain("a", FAILING))).isFalse();
+    assertThat(see(futile, plain("a", FAILING))).isInstanceOf(Bake.Failed.class);
+  }
+
+  @Test
+  void indexesOfAnotherClusterDecideNothing() {
+    Publication foreign = refused(loaded("app/", 500), 600);
+    Bake bake = after(reader("a", PASSING, foreign));
+    assertThat(isBaked(bake, reader("a", PASSING, foreign))).isFalse();
+    assertThat(isBaked(bake, reader("a", PASSING, foreign))).isFalse();
+    assertThat(isBaked(bake, reader("a", PASSING, refused(NEW, 600)))).isFalse();
+    assertThat(isBaked(bake, reader("a", PASSING, refused(NEW, 600)))).isTrue();
+    assertThat(rollout(reader("a", PASSING, refused(OLD, 600))).halt()).isEmpty();
+  }
+
+  @Test
+  void retriesOnceAVersionThatWasRefusedBefore() {
+    Publication earlier = refused(OLD, 5);
+    Bake bake = after(reader("a", PASSING, earlier));
+    Instance stopped =
+        reader("a", PASSING, earlier.stopping(new Publication.Stop("bad", WRITE, "refused", true)));
+    assertThat(see(bake, stopped)).isEqualTo(new Bake.Retry("app/", "bad"));
+    bake.retried("app/", new Revision("bad", WRITE + 1));
+    assertThat(isBaked(bake, stopped)).isFalse();
+    assertThat(see(bake, reader("a", PASSING, refused(OLD, WRITE + 1))))
+        .isInstanceOf(Bake.Failed.class);
+  }
+
+  @Test
+  void retriesNothingWhileAnOldReaderFailsWithTheFiles() {
+    Instance stopped = reader("b", PASSING, OLD.stopping(new Publication.Stop(WRITE, "fails", true)));
+    assertThat(rollout(reader("a", FAILING, NEW), stopped).halt())
+        .contains(new FolderRollout.Halt("fails", true, false));
+    assertThat(rollout(reader("a", PASSING, refused(OLD, WRITE)), stopped).halt())
+        .hasValueSatisfying(it -> assertThat(it.mayRetry()).isTrue());
+  }
+
+  @Test
+  void failsIfAServingReaderCannotLoadTheWrite() {
+    Instance full = reader("a", PASSING, OLD.faulting("disk full"));
+    assertThat(see(after(full), full))
+        .isEqualTo(new Bake.Failed("a on n cannot load the change: disk full"));
+  }
+
+  private static FolderRollout rollout(Instance... readers) {
+    return new FolderRollout("app/", List.of(readers), WRITE);
   }
 
   @Test
@@ -100,20 +169,20 @@ class BakeTest {
   }
 
   @Test
-  void tellsAFailedRolloutFromOneThatHasLostAnInstance() {
+  void failsIfTheRolloutStops() {
     Bake bake = after(reader("a", PASSING, OLD));
     Instance lost = reader("a", PASSING, OLD.stopping(new Publication.Stop(WRITE, "gone", false)));
     Instance hurt = reader("b", PASSING, OLD.stopping(new Publication.Stop(WRITE, "fails", true)));
-    assertThat(see(bake, lost)).isEqualTo(new Bake.Stopped("gone", "app/"));
-    assertThat(see(bake, lost, hurt)).isEqualTo(new Bake.Failed("fails"));
+    assertThat(see(bake, lost)).isEqualTo(new Bake.Failed("The rollout has stopped: gone"));
+    assertThat(see(bake, hurt)).isEqualTo(new Bake.Failed("The rollout has stopped: fails"));
   }
 
   @Test
   void doesNotWaitForever() {
     Duration limit = TIME.plus(Bake.STALL_TIMEOUT);
     Instance idle = reader("a", PASSING, OLD);
-    assertThat(after(idle).observe(List.of(idle), limit)).isInstanceOf(Bake.Stopped.class);
-    assertThat(after(idle).observe(List.of(reader("a", STARTING, NEW)), limit))
+    assertThat(after(idle).observe(List.of(idle), limit, false)).isInstanceOf(Bake.Failed.class);
+    assertThat(after(idle).observe(List.of(reader("a", STARTING, NEW)), limit, false))
         .isInstanceOf(Bake.Failed.class);
   }
 
@@ -122,7 +191,7 @@ class BakeTest {
   }
 
   private static Bake.Verdict see(Bake bake, Instance... instances) {
-    return bake.observe(List.of(instances), TIME);
+    return bake.observe(List.of(instances), TIME, false);
   }
 
   private static boolean isBaked(Bake bake, Instance... instances) {

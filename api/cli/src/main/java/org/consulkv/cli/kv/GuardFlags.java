@@ -19,12 +19,11 @@ final class GuardFlags {
   static final String HELP =
       """
 
-      With -guard, the command watches the service after the write. If a passing
-      instance fails or refuses the change, it restores the former values, unless
-      somebody has changed them again, and fails. The bake time starts when all
-      instances of "consul services run -config" or the Spring starter have loaded
-      the change. Ctrl-C undoes nothing. The token needs service:read and node:read
-      for all instances.
+      With -guard, the command watches the service after the write. It succeeds when
+      the instances of "consul services run -config" or the Spring starter have run
+      the change for the bake time, none has failed, and at least half as many serve.
+      Otherwise, also after Ctrl-C, it restores the former values or says why not.
+      The token needs service:read and node:read for all instances.
       """;
 
   /// Longer than the requests that an interrupted guard may still send.
@@ -33,6 +32,7 @@ final class GuardFlags {
   private final FlagSet flags;
   private final Flag services;
   private final Flag bake;
+  private final Flag allowEmpty;
 
   GuardFlags(FlagSet flags) {
     this.flags = flags;
@@ -43,6 +43,7 @@ final class GuardFlags {
             FlagKind.DURATION,
             "1m",
             "Time for which the -guard services must stay passing");
+    allowEmpty = flags.toggle("guard-allow-empty", "Writes also if a -guard service has no instances yet");
   }
 
   boolean isSet() {
@@ -53,8 +54,8 @@ final class GuardFlags {
   /// @throws CommandError if the flags do not fit together
   void validate(String... excluded) {
     if (!isSet()) {
-      if (bake.isSet()) {
-        throw new CommandError("Error! -bake needs -guard=SERVICE");
+      if (bake.isSet() || allowEmpty.isOn()) {
+        throw new CommandError("Error! -" + (bake.isSet() ? bake : allowEmpty).name() + " needs -guard=SERVICE");
       }
       return;
     }
@@ -75,7 +76,7 @@ final class GuardFlags {
   /// See [Guard#run].
   long run(GuardedWrite write, Client client, Terminal terminal) {
     List<String> names = services.all().stream().distinct().toList();
-    var options = new Guard.Options(names, bake.duration(), false);
+    var options = new Guard.Options(names, bake.duration(), allowEmpty.isOn());
     var guard = new Guard(write, options, client, KvRollback.commandLines(flags), terminal);
     try (var handler = InterruptHandler.watch(UNDO_TIMEOUT)) {
       handler.onInterrupt(
