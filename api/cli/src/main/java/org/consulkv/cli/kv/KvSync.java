@@ -190,7 +190,7 @@ public final class KvSync extends ClientCommand {
       return plan.isEmpty() ? ExitCode.OK : ExitCode.NO_MATCH;
     }
     print(plan, prefix, terminal);
-    if (dryRun.isOn() || plan.isEmpty()) {
+    if (dryRun.isOn() || (plan.isEmpty() && !guard.isSet())) {
       return unapplied(plan, keys, terminal);
     }
     if (index.isSet() && new BigInteger(keys.index()).compareTo(new BigInteger(index.text())) < 0) {
@@ -205,7 +205,9 @@ public final class KvSync extends ClientCommand {
             ? guard.run(
                 new GuardedWrite.OfFolder(keys, plan, expected, message.text()), client, terminal)
             : keys.apply(client, plan, expected, message.text(), losses.breaksLocks());
-    return applied(plan, Long.toString(written), terminal);
+    return plan.isEmpty()
+        ? unapplied(plan, keys, terminal)
+        : applied(plan, Long.toString(written), terminal);
   }
 
   private int copyToFiles(
