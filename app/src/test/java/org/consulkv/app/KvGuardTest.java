@@ -93,7 +93,8 @@ class KvGuardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void undoesAnInterruptedChangeAndPrintsCommandsForAKilledOne(boolean hasHistory) throws Exception {
+  void undoesAnInterruptedChangeAndPrintsCommandsForAKilledOne(boolean hasHistory)
+      throws Exception {
     String script =
         """
         put app/a s3cret; mkdir files; echo -n new >files/a; echo >files/b
@@ -105,7 +106,8 @@ class KvGuardTest {
         """;
     assertThat(run(hasHistory, KEYS + SERVICE, script))
         .contains(hasHistory ? "kv rollback" : "kv import")
-        .containsSubsequence("status 1", "was undone", "app/a=s3cret", "app/a=new", "app/a=s3cret", "app/b=none");
+        .containsSubsequence(
+            "status 1", "was undone", "app/a=s3cret", "app/a=new", "app/a=s3cret", "app/b=none");
   }
 
   @Test
@@ -119,7 +121,8 @@ class KvGuardTest {
         show app/a
         """;
     assertThat(run(true, KEYS + SecuredServer.READ_SERVICE, script))
-        .containsSubsequence("may not read all", "with -ttl", "-guard-allow-empty", "Success!", "app/a=none");
+        .containsSubsequence(
+            "may not read all", "with -ttl", "-guard-allow-empty", "Success!", "app/a=none");
   }
 
   @Test
@@ -164,7 +167,7 @@ class KvGuardTest {
         mkdir source; echo -n "test -e $PWD/ready" >source/check
         job sync source app/
         touch ready; job sync source app/; cmp source/check files/check
-        kill $run; wait $run
+        kill $run; wait $run || :
         """;
     assertThat(run(true, KEYS + SERVICE, script))
         .containsSubsequence(
@@ -175,7 +178,8 @@ class KvGuardTest {
             "has refused the change",
             "status 1",
             "again on the canary",
-            "1 of 1 have loaded");
+            "1 of 1 have loaded",
+            "Success!");
   }
 
   private String run(boolean hasHistory, String rules, String script) throws Exception {

@@ -1,26 +1,21 @@
 package org.consulkv.guard;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.guard.GuardedWrite.Entry;
-import java.util.Arrays;
-import org.consulkv.rollout.FolderRollout;
 import org.consulkv.folder.KvWrite;
+import org.consulkv.guard.GuardedWrite.Entry;
 import org.consulkv.guard.GuardedWrite.Stored;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
-import org.consulkv.process.ShellWords;
-import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.retry.Retries;
-import org.consulkv.rollout.Bake;
+import org.consulkv.rollout.FolderRollout;
 import org.jspecify.annotations.Nullable;
 
 /// Writes keys, watches services, and undoes the write unless it has baked. It installs no signal
@@ -56,8 +51,13 @@ public final class Guard {
   public record Options(List<String> services, Duration bake, boolean allowsEmpty) {}
 
   /// @param lines for the commands with which a person undoes the write, which may need a temporary
-  ///     file; null for none
-  public Guard(GuardedWrite write, Options options, Transport client, @Nullable KvCommandLines lines, Output output) {
+  ///   file; null for none
+  public Guard(
+      GuardedWrite write,
+      Options options,
+      Transport client,
+      @Nullable KvCommandLines lines,
+      Output output) {
     this.options = options;
     this.write = write;
     this.keys = write.keys();
@@ -85,12 +85,12 @@ public final class Guard {
     }
     if (isWritten(before)) {
       confirm(services, before);
-      return before.index();
+      return Math.max(before.index(), services.lastRetry());
     }
     before.pairs().forEach(this::requireRestorable);
     if (write instanceof GuardedWrite.OfFolder sync) {
- sync.requireReversible(client);
-}
+      sync.requireReversible(client);
+    }
     try (var manual = new ManualUndo(write, before, client, lines)) {
       if (interrupt.isDone()) {
         throw new CommandError("Error! Nothing was written: the guard was interrupted");
@@ -201,7 +201,10 @@ public final class Guard {
         output.error("Error! " + Quoting.printable(failure.get()));
         requireAcceptedBefore(services);
         String message =
-            "Guard undid the change at index " + index + ": " + Quoting.head(failure.get(), MAX_REASON_BYTES);
+            "Guard undid the change at index "
+                + index
+                + ": "
+                + Quoting.head(failure.get(), MAX_REASON_BYTES);
         String outcome = persistence.repeat(() -> tryUndo(before, message));
         services.awaitRecovery().ifPresent(line -> output.error("Warning! " + line));
         throw new CommandError(outcome);

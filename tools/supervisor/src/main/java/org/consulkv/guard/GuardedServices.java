@@ -1,39 +1,40 @@
 package org.consulkv.guard;
 
-import java.time.Duration;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.TreeMap;
-import java.util.OptionalLong;
-import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
-import org.consulkv.folder.FolderWatch;
-import org.consulkv.rollout.FolderRollout;
-import org.consulkv.rollout.Revision;
-import org.consulkv.protocol.http.PercentEncoding;
-import org.consulkv.protocol.http.Response;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.rollout.Bake;
+import org.consulkv.rollout.FolderRollout;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.InstanceList;
 import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.Revision;
 
 /// Follows the services of `-guard`, shows their lists to a [Bake] each, and prints the progress.
 ///
@@ -74,7 +75,12 @@ final class GuardedServices {
   ///
   /// @param keys those that the write is about
   /// @throws CommandError if the services could not show the effect of the write
-  GuardedServices(Transport client, Guard.Options options, Collection<String> keys, CompletableFuture<?> interrupt, Output output) {
+  GuardedServices(
+      Transport client,
+      Guard.Options options,
+      Collection<String> keys,
+      CompletableFuture<?> interrupt,
+      Output output) {
     this.client = client;
     clock = client.clock();
     time = options.bake();
@@ -100,7 +106,9 @@ final class GuardedServices {
                     + " before the first instance starts, add -guard-allow-empty."));
       }
     }
-    if (!keys.isEmpty() && !services.isEmpty() && services.stream().allMatch(Service::readsOtherKeys)) {
+    if (!keys.isEmpty()
+        && !services.isEmpty()
+        && services.stream().allMatch(Service::readsOtherKeys)) {
       throw new CommandError(
           "Error! Nothing was written: " + services.getFirst().otherKeys(),
           List.of("Check the key and the service, or add a -guard for a service that reads it."));
@@ -120,6 +128,11 @@ final class GuardedServices {
         .flatMap(it -> it.rollouts.stream())
         .filter(it -> it.halt().filter(FolderRollout.Halt::isRefusal).isPresent())
         .findFirst();
+  }
+
+  /// The index at which this run has last written a retry key, or 0.
+  long lastRetry() {
+    return retries.values().stream().mapToLong(Revision::index).max().orElse(0);
   }
 
   /// Whether the services passed with the present keys, so that a run without a write is done.
@@ -170,7 +183,9 @@ final class GuardedServices {
   /// Returns empty when the write at an index has baked in all services, or else why it has not.
   Optional<String> watch(long index) throws InterruptedException {
     return watch(
-        services.stream().map(it -> new Watch(it, new Bake(it.before, keys, index, time))).toList());
+        services.stream()
+            .map(it -> new Watch(it, new Bake(it.before, keys, index, time)))
+            .toList());
   }
 
   /// As [#watch(long)], for keys that have their values already. It retries a stopped rollout.
@@ -179,7 +194,8 @@ final class GuardedServices {
   Optional<String> watchAgain(ToLongFunction<String> lastWrite) throws InterruptedException {
     List<Watch> watches = new ArrayList<>();
     for (Service service : services) {
-      long reached = service.rollouts.stream().mapToLong(FolderRollout::folderIndex).max().orElse(0);
+      long reached =
+          service.rollouts.stream().mapToLong(FolderRollout::folderIndex).max().orElse(0);
       var bake = new Bake(service.before, keys, reached + 1, time);
       for (FolderRollout rollout : service.rollouts) {
         Revision newest = rollout.newest();
@@ -227,7 +243,8 @@ final class GuardedServices {
     if (done != null) {
       return done;
     }
-    output.log("The instances have not accepted these files before. Trying them again on the canary.");
+    output.log(
+        "The instances have not accepted these files before. Trying them again on the canary.");
     String key = prefix + FolderWatch.RETRY_KEY;
     byte[] value = version.getBytes(UTF_8);
     long flags = clock.now().toEpochMilli();
@@ -243,7 +260,11 @@ final class GuardedServices {
   /// Returns no limit if the token may not list the folder.
   private long folderIndex(String prefix) {
     try (Response response =
-        client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("keys", "").param("separator", "/").send()) {
+        client
+            .get("/v1/kv/" + PercentEncoding.key(prefix))
+            .param("keys", "")
+            .param("separator", "/")
+            .send()) {
       if (response.status() == FORBIDDEN) {
         return Long.MAX_VALUE - 1;
       }
@@ -257,7 +278,13 @@ final class GuardedServices {
     return list.instances().stream()
         .map(it ->
             it.publication() instanceof Publication published
-                ? new Instance(it.node(), it.id(), it.createIndex(), it.state(), it.problem(), published.inCluster(list.cluster()))
+                ? new Instance(
+                    it.node(),
+                    it.id(),
+                    it.createIndex(),
+                    it.state(),
+                    it.problem(),
+                    published.inCluster(list.cluster()))
                 : it)
         .toList();
   }
@@ -278,7 +305,9 @@ final class GuardedServices {
       Map<String, List<Instance>> readers = new TreeMap<>();
       for (Instance instance : before) {
         if (instance.publication() instanceof Publication published
-            && published.prefixes().anyMatch(it -> keys.stream().anyMatch(key -> key.startsWith(it)))) {
+            && published
+                .prefixes()
+                .anyMatch(it -> keys.stream().anyMatch(key -> key.startsWith(it)))) {
           readers.computeIfAbsent(published.prefix(), _ -> new ArrayList<>()).add(instance);
         }
       }
@@ -307,7 +336,11 @@ final class GuardedServices {
       return "the instances of "
           + name
           + " read "
-          + published().flatMap(Publication::prefixes).distinct().map(Quoting::go).collect(Collectors.joining(", "))
+          + published()
+              .flatMap(Publication::prefixes)
+              .distinct()
+              .map(Quoting::go)
+              .collect(Collectors.joining(", "))
           + ", which this write does not change";
     }
   }

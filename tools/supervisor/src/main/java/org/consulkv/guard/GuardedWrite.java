@@ -5,20 +5,20 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.consulkv.base.digest.Sha256;
-import org.consulkv.process.CommandError;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.folder.KvPair;
 import org.consulkv.folder.KvWrite;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
+import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -59,13 +59,21 @@ public sealed interface GuardedWrite {
   /// Returns false if somebody else has written since `current` was read.
   boolean restore(Transport client, Stored current, Stored before, String reason);
 
-  private static Stored download(Request request, SortedSet<String> keys, Function<KvPair, byte[]> value) {
+  private static Stored download(
+      Request request, SortedSet<String> keys, Function<KvPair, byte[]> value) {
     try (Response response = KvPair.orExplained(request.param("details", "").send())) {
       Map<String, Entry> pairs = new TreeMap<>();
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (keys.contains(pair.key())) {
           boolean isBound = pair.health() != null || !pair.session().isEmpty();
-pairs.put(pair.key(), new Entry(value.apply(pair), pair.flags(), pair.modifyIndex(), !pair.ttl().isEmpty(), isBound));
+          pairs.put(
+              pair.key(),
+              new Entry(
+                  value.apply(pair),
+                  pair.flags(),
+                  pair.modifyIndex(),
+                  !pair.ttl().isEmpty(),
+                  isBound));
         }
       }
       return new Stored(Response.parseIndex(response.header("X-Consul-Index")), pairs);
@@ -184,7 +192,8 @@ pairs.put(pair.key(), new Entry(value.apply(pair), pair.flags(), pair.modifyInde
 
     @Override
     public Stored read(Transport client) {
-      return download(SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys(), this::shared);
+      return download(
+          SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys(), this::shared);
     }
 
     /// The plan may fill most of the heap, so the guard holds no further copy of a value.
@@ -218,8 +227,8 @@ pairs.put(pair.key(), new Entry(value.apply(pair), pair.flags(), pair.modifyInde
       return send(client, reverse(), Long.toString(current.index()), reason).isPresent();
     }
 
-    /// The limit of a sync depends on the server's heap. So an undo that is larger than the write is
-    /// sent once with an index that is long past, which changes nothing.
+    /// The limit of a sync depends on the server's heap. So an undo that is larger than the write
+    /// is sent once with an index that is long past, which changes nothing.
     void requireReversible(Transport client) {
       SyncPlan reverse = reverse();
       if (bytes(reverse) > Math.max(bytes(plan), SMALL_BYTES)) {

@@ -3,10 +3,10 @@ package org.consulkv.guard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.io.Writer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -111,9 +111,9 @@ final class ManualUndo implements AutoCloseable {
       Path file = Files.createTempFile(TemporaryFile.directory(), "consul-undo-", suffix);
       files.add(file);
       try (Writer out = Files.newBufferedWriter(file, UTF_8)) {
- content.writeTo(out);
-}
- return file;
+        content.writeTo(out);
+      }
+      return file;
     } catch (IOException e) {
       close();
       throw new CommandError(

@@ -238,7 +238,8 @@ public final class Bake {
         .filter(name -> lastSeen.getOrDefault(name, State.MAINTENANCE) != State.MAINTENANCE)
         .findFirst()
         .map(name ->
-            new Failed(name + " has disappeared while the guard could not watch, and may have failed"));
+            new Failed(
+                name + " has disappeared while the guard could not watch, and may have failed"));
   }
 
   private Verdict advance(List<Instance> instances, List<Reader> readers, Duration watched) {
@@ -253,7 +254,8 @@ public final class Bake {
     boolean isShort = passing == 0 || 2 * count(instances, Bake::serves) < servedBefore;
     Optional<Instance> starting =
         instances.stream()
-            .filter(it -> it.state() == State.STARTING && (isShort || served.containsKey(it.name())))
+            .filter(
+                it -> it.state() == State.STARTING && (isShort || served.containsKey(it.name())))
             .findFirst();
     Optional<Reader> late = readers.stream().filter(this::isAwaited).findFirst();
     Optional<Reader> aside =
@@ -329,7 +331,10 @@ public final class Bake {
 
   private Optional<Verdict> fault(Reader reader) {
     String fault = reader.published().fault();
-    return !reader.hasLoaded() && !fault.isEmpty() && !isOut(reader.instance()) && hasWaited(PATIENCE)
+    return !reader.hasLoaded()
+            && !fault.isEmpty()
+            && !isOut(reader.instance())
+            && hasWaited(PATIENCE)
         ? failed(reader.instance().name() + " cannot load the change: " + fault)
         : Optional.empty();
   }

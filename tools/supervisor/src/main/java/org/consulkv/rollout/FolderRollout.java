@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 ///
 /// @param readers instances that publish the folder; at least one
 /// @param folderIndex its present index. A reader of 2.2 does not say to which cluster its indexes
-///     belong, but a higher one cannot be of this cluster.
+///   belong, but a higher one cannot be of this cluster.
 public record FolderRollout(String prefix, List<Instance> readers, long folderIndex) {
 
   /// Why the readers do not load the present files.
@@ -23,7 +23,8 @@ public record FolderRollout(String prefix, List<Instance> readers, long folderIn
   static Stream<Revision> revisions(Publication published) {
     Stream<Revision> stopped =
         Stream.ofNullable(published.stop()).map(it -> new Revision(it.version(), it.index()));
-    return Stream.concat(Stream.concat(Stream.of(published.loaded()), published.refused()), stopped);
+    return Stream.concat(
+        Stream.concat(Stream.of(published.loaded()), published.refused()), stopped);
   }
 
   /// The last write of which a reader knows. Its version is empty if none says it.

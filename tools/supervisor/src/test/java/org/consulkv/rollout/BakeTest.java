@@ -55,7 +55,8 @@ class BakeTest {
     Instance down = reader("e", FAILING, OLD);
     Bake bake = after(a, b, plain("c", PASSING), plain("d", PASSING), down);
     assertThat(isBaked(bake, a, b, plain("c", MAINTENANCE), down)).isTrue();
-    assertThat(see(bake, a)).isEqualTo(new Bake.Failed("only 1 of the former 4 instances still serve"));
+    assertThat(see(bake, a))
+        .isEqualTo(new Bake.Failed("only 1 of the former 4 instances still serve"));
   }
 
   @Test
@@ -107,7 +108,8 @@ class BakeTest {
 
   @Test
   void retriesNothingWhileAnOldReaderFailsWithTheFiles() {
-    Instance stopped = reader("b", PASSING, OLD.stopping(new Publication.Stop(WRITE, "fails", true)));
+    Instance stopped =
+        reader("b", PASSING, OLD.stopping(new Publication.Stop(WRITE, "fails", true)));
     assertThat(rollout(reader("a", FAILING, NEW), stopped).halt())
         .contains(new FolderRollout.Halt("fails", true, false));
     assertThat(rollout(reader("a", PASSING, refused(OLD, WRITE)), stopped).halt())

@@ -43,7 +43,8 @@ final class GuardFlags {
             FlagKind.DURATION,
             "1m",
             "Time for which the -guard services must stay passing");
-    allowEmpty = flags.toggle("guard-allow-empty", "Writes also if a -guard service has no instances yet");
+    allowEmpty =
+        flags.toggle("guard-allow-empty", "Writes also if a -guard service has no instances yet");
   }
 
   boolean isSet() {
@@ -55,7 +56,8 @@ final class GuardFlags {
   void validate(String... excluded) {
     if (!isSet()) {
       if (bake.isSet() || allowEmpty.isOn()) {
-        throw new CommandError("Error! -" + (bake.isSet() ? bake : allowEmpty).name() + " needs -guard=SERVICE");
+        throw new CommandError(
+            "Error! -" + (bake.isSet() ? bake : allowEmpty).name() + " needs -guard=SERVICE");
       }
       return;
     }

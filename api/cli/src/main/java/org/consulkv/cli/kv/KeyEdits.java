@@ -63,8 +63,7 @@ record KeyEdits(SyncedPrefix keys, SyncPlan plan) {
 
   /// Returns the index of the write when it has baked.
   long guarded(GuardFlags guard, String message, Client client, Terminal terminal) {
-    return plan.isEmpty()
-        ? Long.parseLong(keys.index())
-        : guard.run(new GuardedWrite.OfFolder(keys, plan, keys.index(), message), client, terminal);
+    return guard.run(
+        new GuardedWrite.OfFolder(keys, plan, keys.index(), message), client, terminal);
   }
 }

@@ -205,7 +205,7 @@ public final class KvSync extends ClientCommand {
             ? guard.run(
                 new GuardedWrite.OfFolder(keys, plan, expected, message.text()), client, terminal)
             : keys.apply(client, plan, expected, message.text(), losses.breaksLocks());
-    return plan.isEmpty()
+    return plan.isEmpty() && keys.index().equals(Long.toString(written))
         ? unapplied(plan, keys, terminal)
         : applied(plan, Long.toString(written), terminal);
   }
