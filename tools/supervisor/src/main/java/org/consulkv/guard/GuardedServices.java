@@ -277,14 +277,14 @@ final class GuardedServices {
   private static List<Instance> instances(InstanceList list) {
     return list.instances().stream()
         .map(it ->
-            it.publication() instanceof Publication published
+            it.publication() != null
                 ? new Instance(
                     it.node(),
                     it.id(),
                     it.createIndex(),
                     it.state(),
                     it.problem(),
-                    published.inCluster(list.cluster()))
+                    it.publication().inCluster(list.cluster()))
                 : it)
         .toList();
   }
@@ -304,7 +304,8 @@ final class GuardedServices {
       before = instances(list);
       Map<String, List<Instance>> readers = new TreeMap<>();
       for (Instance instance : before) {
-        if (instance.publication() instanceof Publication published
+        Publication published = instance.publication();
+        if (published != null
             && published
                 .prefixes()
                 .anyMatch(it -> keys.stream().anyMatch(key -> key.startsWith(it)))) {

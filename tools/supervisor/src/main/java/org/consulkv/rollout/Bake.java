@@ -123,7 +123,8 @@ public final class Bake {
       if (serves(instance)) {
         served.put(instance.name(), instance.state());
       }
-      if (instance.publication() instanceof Publication published) {
+      Publication published = instance.publication();
+      if (published != null) {
         FolderRollout.revisions(published).filter(it -> it.index() >= index).forEach(foreign::add);
       }
     }

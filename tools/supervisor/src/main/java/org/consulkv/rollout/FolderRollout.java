@@ -21,8 +21,9 @@ public record FolderRollout(String prefix, List<Instance> readers, long folderIn
 
   /// All revisions that a publication names.
   static Stream<Revision> revisions(Publication published) {
+    Publication.Stop stop = published.stop();
     Stream<Revision> stopped =
-        Stream.ofNullable(published.stop()).map(it -> new Revision(it.version(), it.index()));
+        stop == null ? Stream.empty() : Stream.of(new Revision(stop.version(), stop.index()));
     return Stream.concat(
         Stream.concat(Stream.of(published.loaded()), published.refused()), stopped);
   }
@@ -53,9 +54,9 @@ public record FolderRollout(String prefix, List<Instance> readers, long folderIn
             .filter(it -> !Bake.isOut(it))
             .allMatch(it ->
                 it.state() != Instance.State.STARTING
-                    && it.publication() instanceof Publication published
-                    && published.loaded().version().equals(newest.version())
-                    && !published.isOnProbation());
+                    && it.publication() != null
+                    && it.publication().loaded().version().equals(newest.version())
+                    && !it.publication().isOnProbation());
   }
 
   /// The index of the latest other files that a passing reader has proven or runs; 0 for none.
