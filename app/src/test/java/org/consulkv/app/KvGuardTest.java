@@ -140,6 +140,28 @@ class KvGuardTest {
   }
 
   @Test
+  void takesAnInstanceThatWasRemovedDuringAPauseForFailed() throws Exception {
+    String script =
+        """
+        other='{"Node": "other", "Address": "10.0.0.8", "Service": {"Service": "web"}}'
+        api catalog/register -X PUT -o /dev/null -d "$other"
+        guarded put app/a bad; kill -STOP $!
+        api catalog/deregister -X PUT -o /dev/null -d '{"Node": "other"}'
+        api 'kv/absent?index=999999&wait=2s' || :
+        kill -CONT $!; finish; show app/a
+        """;
+    assertThat(
+            run(
+                true,
+                KEYS
+                    + "service \"web\" { policy = \"read\" } node_prefix \"\" { policy = \"read\""
+                    + " }",
+                script))
+        .containsSubsequence(
+            "status 1", "web on other has disappeared", "was undone", "app/a=none");
+  }
+
+  @Test
   void undoesALargeSyncWithASmallHeap() throws Exception {
     String script =
         """
@@ -173,7 +195,7 @@ class KvGuardTest {
         .containsSubsequence(
             "which this write does not change",
             "status 1",
-            "had refused the former files",
+            "replaced files that were refused",
             "status 1",
             "has refused the change",
             "status 1",

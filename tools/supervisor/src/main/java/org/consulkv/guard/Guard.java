@@ -240,7 +240,7 @@ public final class Guard {
     Optional<FolderRollout> refused = services.findRefused();
     if (refused.isPresent()) {
       throw new CommandError(
-          "The change was not undone, because the instances had refused the former files."
+          "The change was not undone, because it has replaced files that were refused."
               + wayBack(refused.get()));
     }
   }

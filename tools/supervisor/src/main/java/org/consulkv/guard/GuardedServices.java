@@ -58,6 +58,9 @@ final class GuardedServices {
   /// How long the guard waits for readers to recover after an undo.
   private static final Duration RECOVERY = Duration.ofSeconds(20);
 
+  /// How long the guard waits for readers to see the last write before its own.
+  private static final Duration CATCH_UP = Duration.ofSeconds(2);
+
   private static final int FORBIDDEN = 403;
 
   private final Transport client;
@@ -95,7 +98,7 @@ final class GuardedServices {
             List.of("-guard needs service:read for the service, and node:read for its nodes."));
       }
       if (!list.instances().isEmpty()) {
-        services.add(new Service(name, list));
+        services.add(caughtUp(new Service(name, list)));
       } else if (options.allowsEmpty()) {
         output.error("Warning! Service " + Quoting.go(name) + " has no instances to guard");
       } else {
@@ -116,6 +119,23 @@ final class GuardedServices {
     services.stream()
         .filter(it -> it.rollouts.isEmpty() && it.published().findAny().isPresent())
         .forEach(it -> output.error("Warning! " + it.otherKeys()));
+  }
+
+  /// A rollout looks stopped until the readers have seen the write that has withdrawn its files.
+  private Service caughtUp(Service first) {
+    long startNanos = clock.nanos();
+    Service service = first;
+    while (service.rollouts.stream().anyMatch(FolderRollout::mayHaveResumed)
+        && clock.since(startNanos).compareTo(CATCH_UP) < 0) {
+      try {
+        clock.pause(PAUSE);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new CommandError("Error! Nothing was written: the guard was interrupted");
+      }
+      service = new Service(first.name, InstanceList.read(client, first.name));
+    }
+    return service;
   }
 
   private static String hiddenInstances(String service) {

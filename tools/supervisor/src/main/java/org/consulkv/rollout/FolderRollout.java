@@ -45,6 +45,12 @@ public record FolderRollout(String prefix, List<Instance> readers, long folderIn
         .max(Comparator.comparing(Halt::isRefusal));
   }
 
+  /// Whether it has stopped at a write that may not be the last. The removal of tombstones also
+  /// raises the index of a folder.
+  public boolean mayHaveResumed() {
+    return newest().index() < folderIndex && halt().isPresent();
+  }
+
   /// Whether all readers in discovery run the present files, and none has them on probation.
   public boolean isComplete() {
     Revision newest = newest();
