@@ -12,13 +12,26 @@ import org.jspecify.annotations.Nullable;
 /// @param createIndex that of its registration
 /// @param problem the name and output of the check that decides the state; empty if it passes
 /// @param publication null if it does not publish its configuration
+/// @param isRestarting whether it is out of discovery for a change, and will come back
 public record Instance(
     String node,
     String id,
     long createIndex,
     State state,
     String problem,
-    @Nullable Publication publication) {
+    @Nullable Publication publication,
+    boolean isRestarting) {
+
+  /// An instance that does not restart for a change.
+  public Instance(
+      String node,
+      String id,
+      long createIndex,
+      State state,
+      String problem,
+      @Nullable Publication publication) {
+    this(node, id, createIndex, state, problem, publication, false);
+  }
 
   /// Of the states of an instance's checks, the last in this list is the state of the instance.
   private static final List<State> PRECEDENCE =
@@ -63,7 +76,14 @@ public record Instance(
       }
     }
     String node = entry.object("Node").text("Node");
-    return new Instance(node, id, service.number("CreateIndex"), state, problem, publication);
+    return new Instance(
+        node,
+        id,
+        service.number("CreateIndex"),
+        state,
+        problem,
+        publication,
+        restarts && state == State.STARTING);
   }
 
   /// Whether a check is the maintenance mode of a restart for a change.

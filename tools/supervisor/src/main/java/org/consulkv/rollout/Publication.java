@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param alsoRefused its earlier refusals, and those that it has adopted from its peers
 /// @param fault a local problem that keeps it from loading and is no refusal; empty without one
 /// @param cluster the cluster and restore to which its indexes belong; empty if that is unknown
+/// @param isHarmed whether it has refused a version in a wave, and has not passed since
 public record Publication(
     String prefix,
     List<String> otherPrefixes,
@@ -47,7 +48,8 @@ public record Publication(
     @Nullable Revision proven,
     List<Revision> alsoRefused,
     String fault,
-    String cluster) {
+    String cluster,
+    boolean isHarmed) {
 
   private static final int MAX_REASON_LENGTH = 600;
   private static final int MAX_ALSO_REFUSED = 8;
@@ -72,7 +74,19 @@ public record Publication(
   public static Publication of(
       String prefix, String process, boolean takesTurns, Revision loaded, int wave) {
     return new Publication(
-        prefix, List.of(), process, takesTurns, loaded, wave, null, null, null, List.of(), "", "");
+        prefix,
+        List.of(),
+        process,
+        takesTurns,
+        loaded,
+        wave,
+        null,
+        null,
+        null,
+        List.of(),
+        "",
+        "",
+        false);
   }
 
   /// All prefixes of which it reads the keys.
@@ -117,19 +131,28 @@ public record Publication(
   }
 
   /// Returns the publication after a write that has left or restored the files that it runs. The
-  /// refusal stays, so that people can see why a change was withdrawn.
+  /// refusal stays, so that people can see why a change was withdrawn. A canary stays one.
   public Publication keeping(Revision revision) {
     boolean isProven = proven != null && proven.version().equals(revision.version());
-    return running(revision, Waves.NONE, isProven ? revision : proven).stopping(null);
+    return running(revision, isOnProbation() ? wave : Waves.NONE, isProven ? revision : proven)
+        .stopping(null);
   }
 
   /// @param revision its last proven files; [Revision#NONE] if it has none yet
   public Publication proving(Revision revision) {
-    return running(loaded, wave, revision);
+    boolean endsProbation = isOnProbation() && revision.version().equals(loaded.version());
+    return running(loaded, wave, revision).withHarm(isHarmed && !endsProbation);
   }
 
   public Publication refusing(Refusal newer) {
-    return withRefusals(newer, refused()).stopping(null);
+    return withRefusals(newer, refused())
+        .stopping(null)
+        .withHarm(isHarmed || newer.wave() != Waves.NONE);
+  }
+
+  /// Returns the publication of an instance that passes, so that a later failure has another cause.
+  public Publication recovering() {
+    return withHarm(false);
   }
 
   /// Adds the refusals of its peers, or of an earlier process, so that they outlive those.
@@ -178,7 +201,8 @@ public record Publication(
         proven == null ? null : moved.apply(proven),
         alsoRefused.stream().map(moved).toList(),
         fault,
-        current);
+        current,
+        isHarmed);
   }
 
   private Publication running(Revision revision, int inWave, @Nullable Revision good) {
@@ -194,7 +218,25 @@ public record Publication(
         good,
         alsoRefused,
         fault,
-        cluster);
+        cluster,
+        isHarmed);
+  }
+
+  private Publication withHarm(boolean harm) {
+    return new Publication(
+        prefix,
+        otherPrefixes,
+        process,
+        takesTurns,
+        loaded,
+        wave,
+        refusal,
+        stop,
+        proven,
+        alsoRefused,
+        fault,
+        cluster,
+        harm);
   }
 
   private Publication withObstacles(@Nullable Stop newStop, String newFault) {
@@ -210,7 +252,8 @@ public record Publication(
         proven,
         alsoRefused,
         newFault,
-        cluster);
+        cluster,
+        isHarmed);
   }
 
   /// Keeps the latest refusal of each version, for the latest versions.
@@ -235,7 +278,8 @@ public record Publication(
         proven,
         kept,
         fault,
-        cluster);
+        cluster,
+        isHarmed);
   }
 
   public String toNotes() {
@@ -268,6 +312,9 @@ public record Publication(
     }
     if (!cluster.isEmpty()) {
       notes.put("Cluster", cluster);
+    }
+    if (isHarmed) {
+      notes.put("Harmed", true);
     }
     return JsonWriter.compact(notes);
   }
@@ -319,7 +366,8 @@ public record Publication(
               notes.has("Proven") ? revision(notes.object("Proven")) : null,
               notes.objects("AlsoRefused").stream().map(Publication::revision).toList(),
               notes.text("Fault"),
-              notes.text("Cluster")));
+              notes.text("Cluster"),
+              notes.isTrue("Harmed")));
     } catch (JsonError _) {
       return Optional.empty();
     }

@@ -1,33 +1,41 @@
 package org.consulkv.rollout;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.rollout.Instance.State;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when one instance may load one change. It has no clock and does no I/O: the caller shows
 /// it lists of instances until the decision is no longer [Wait].
 ///
-/// The [Waves] are fixed at the first list that has the instance itself. Its turn comes when all
-/// instances of earlier waves have run the change for the bake time without failing. A warning is
-/// no failure, because such an instance is still in discovery.
+/// Each instance decides alone, from a list that it reads at its own time. They still agree:
 ///
-/// An instance that had failed before the change looks like any other while it restarts, and may so
-/// get into an earlier wave. It must gate nothing. So the waves are fixed again when it publishes
-/// that it has tried the change outside of the waves, or ends its start failing without the change.
+/// - Those that lack the change form a queue in the order of registration. One that has got its
+///   turn stays in the queue until it publishes the change, so those behind it count it all along.
+/// - Nobody gets ahead in the queue by its probation, which may end at any moment. The others wait
+///   for that end instead.
+/// - What counts is versions, not writes. So a further write makes no further canary.
 ///
 /// Threading: confined to one thread.
 public final class Turn {
+
+  /// How long, beyond the bake time, it waits for a peer that may never act: a reader of 2.2 that
+  /// waits by its own rules, one with a fault, and one on probation in maintenance.
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final Comparator<Peer> ORDER =
+      Comparator.comparing(Peer::standsAside)
+          .thenComparing(Peer::hasFault)
+          .thenComparingLong(peer -> peer.instance().createIndex())
+          .thenComparing(Peer::name);
 
   /// What the instance does next.
   public sealed interface Decision {}
@@ -46,153 +54,244 @@ public final class Turn {
   /// It never loads this change.
   public record Halt(Publication.Stop stop) implements Verdict {}
 
-  private final String prefix;
-  private final String process;
+  private final Publication own;
   private final Revision change;
+  private final Revision retry;
   private final Duration bake;
+  private final Duration patience;
 
-  /// The instances of earlier waves by name, as they were when the waves were fixed; null before.
-  private @Nullable SortedMap<String, Instance> earlier;
+  /// Since when each peer that does not judge itself serves with the change.
+  private final Map<String, Long> servingSinceNanos = new HashMap<>();
 
-  private int wave;
+  /// The wave that was open in the last list; [Waves#NONE] without one.
+  private int wave = Waves.NONE;
 
-  /// Since when all earlier instances have run the change; null if one does not.
-  private @Nullable Long bakingSinceNanos;
+  private long waveSinceNanos;
 
-  /// @param own the publication of the instance
+  /// The turn for a folder without a retry.
   public Turn(Publication own, Revision change, Duration bake) {
-    prefix = own.prefix();
-    process = own.process();
-    this.change = change;
-    this.bake = bake;
+    this(own, change, Revision.NONE, bake);
   }
 
-  /// Records that the list could not be read. What happened meanwhile is unknown, so the bake time
-  /// starts again.
+  /// @param own the publication of the instance, in the cluster of the change
+  /// @param retry that of the folder, or [Revision#NONE]
+  public Turn(Publication own, Revision change, Revision retry, Duration bake) {
+    this.own = own;
+    this.change = change;
+    this.retry = retry;
+    this.bake = bake;
+    patience = bake.plus(PATIENCE);
+  }
+
+  /// Records that the list could not be read. What happened meanwhile is unknown, so all times
+  /// start again.
   public void loseSight() {
-    bakingSinceNanos = null;
+    servingSinceNanos.clear();
+    wave = Waves.NONE;
   }
 
   /// @param instances all of the service, read after the change was
   public Decision observe(List<Instance> instances, long nowNanos) {
-    Map<String, Instance> byName = new HashMap<>();
-    instances.forEach(instance -> byName.put(instance.name(), instance));
-    if (earlier != null
-        && earlier.entrySet().removeIf(it -> stoodAside(byName.get(it.getKey()), it.getValue()))
-        && findStop(earlier.keySet(), byName).isEmpty()) {
-      earlier = null;
-      bakingSinceNanos = null;
-    }
-    if (earlier == null) {
-      fixWaves(instances);
-    }
-    if (earlier == null) {
+    List<Peer> peers = peers(instances);
+    Peer self = first(peers, it -> it.published().process().equals(own.process())).orElse(null);
+    if (self == null) {
       return new Wait(
           "this instance is not in the list of its service. Either it is not registered yet, or"
               + " the token lacks service:read or node:read",
           null);
     }
-    Optional<Publication.Stop> stop = findStop(earlier.keySet(), byName);
-    if (stop.isPresent() && wave != Waves.NONE) {
-      return new Halt(stop.get());
-    } else if (earlier.isEmpty()) {
-      return new Go(wave);
+    Optional<Halt> refusal = refusal(peers);
+    if (refusal.isPresent()) {
+      return refusal.get();
     }
-    Optional<String> late =
-        earlier.keySet().stream().filter(name -> !runsChange(byName.get(name))).findFirst();
-    if (late.isPresent()) {
-      bakingSinceNanos = null;
-      return new Wait(
-          waitingForWaves()
-              + ", and "
-              + Quoting.printable(late.get())
-              + " does not pass with the change yet",
-          null);
+    List<Peer> others = peers.stream().filter(it -> !it.equals(self)).toList();
+    timeServing(others, nowNanos);
+    long proofs = count(others, it -> vouches(it, nowNanos));
+    int open = Waves.after(proofs, peers.size());
+    if (open != wave) {
+      wave = open;
+      waveSinceNanos = nowNanos;
     }
-    bakingSinceNanos = Objects.requireNonNullElse(bakingSinceNanos, nowNanos);
-    Duration remaining = bake.minusNanos(nowNanos - bakingSinceNanos);
-    return remaining.isPositive() ? new Wait(waitingForWaves(), remaining) : new Go(wave);
+    if (self.is(State.FAILING)) {
+      // With the wave, others know that its failure still comes from a version.
+      return new Go(self.isHarmed() && wave == Waves.CANARY ? Waves.CANARY : Waves.NONE);
+    }
+    return failure(others, proofs)
+        .or(() -> wave == Waves.CANARY ? otherCanary(others, nowNanos) : Optional.empty())
+        .orElseGet(() -> takePlace(self, others, proofs, nowNanos));
   }
 
-  private String waitingForWaves() {
-    return "this instance is in wave " + wave;
-  }
-
-  private void fixWaves(List<Instance> instances) {
+  private List<Peer> peers(List<Instance> instances) {
+    List<Peer> peers = new ArrayList<>();
     for (Instance instance : instances) {
       Publication published = instance.publication();
-      if (published != null
-          && published.process().equals(process)
-          && published.prefix().equals(prefix)) {
-        Map<String, Integer> waves = Waves.assign(prefix, change, instances);
-        wave = waves.getOrDefault(instance.name(), Waves.NONE);
-        waves.values().removeIf(other -> other == Waves.NONE || other >= wave);
-        SortedMap<String, Instance> members = new TreeMap<>();
-        instances.forEach(other -> members.put(other.name(), other));
-        members.keySet().retainAll(waves.keySet());
-        earlier = members;
-        return;
+      if (published != null && published.prefix().equals(own.prefix())) {
+        peers.add(new Peer(instance, published.inCluster(own.cluster())));
+      }
+    }
+    peers.sort(ORDER);
+    return peers;
+  }
+
+  private Optional<Halt> refusal(List<Peer> peers) {
+    for (Peer peer : peers) {
+      Publication.Refusal refusal = peer.published().refusal();
+      if (refusal != null
+          && refusal.revision().version().equals(change.version())
+          && !retry.voids(refusal.revision())) {
+        return Optional.of(halt(peer.name() + " has refused it: " + refusal.reason()));
+      }
+    }
+    boolean isRefused =
+        own.isRefused(change.version(), retry)
+            || peers.stream().anyMatch(it -> it.published().isRefused(change.version(), retry));
+    return isRefused ? Optional.of(halt("an instance has refused it before")) : Optional.empty();
+  }
+
+  /// An instance that judges itself will refuse the change, recover or be removed, so the others
+  /// wait. For one that does not, they stop, also if only another has seen its failure.
+  private Optional<Decision> failure(List<Peer> others, long proofs) {
+    List<Peer> tried =
+        others.stream().filter(it -> it.runs(change) && it.hasLoadedInWave()).toList();
+    boolean needsWitness = tried.stream().anyMatch(it -> !it.judgesItself());
+    for (Peer peer : others) {
+      Publication.Stop stop = peer.published().stop();
+      if (stop != null
+          && stop.isFailure()
+          && stop.index() == change.index()
+          && (needsWitness || stop.version().equals(change.version()))) {
+        return Optional.of(halt(stop.reason()));
+      }
+    }
+    List<Peer> failing = tried.stream().filter(it -> it.is(State.FAILING)).toList();
+    return first(failing, it -> !it.judgesItself())
+        .<Decision>map(it -> halt(it.name() + " fails: " + it.instance().problem()))
+        .or(() ->
+            first(failing, it -> it.published().isOnProbation() || failing.size() >= proofs)
+                .map(it -> new Wait(Quoting.printable(it.name()) + " fails with it", null)));
+  }
+
+  /// Finds an instance that is the canary already, for this version or another.
+  private Optional<Decision> otherCanary(List<Peer> others, long nowNanos) {
+    return first(others, Peer::isHarmed)
+        .<Decision>map(it -> waitFor(it, "has not recovered from a version", nowNanos))
+        .or(() ->
+            first(others, it -> isTrying(it, nowNanos))
+                .map(it -> waitFor(it, "has not proven its version yet", nowNanos)));
+  }
+
+  private Decision takePlace(Peer self, List<Peer> others, long proofs, long nowNanos) {
+    if (self.is(State.MAINTENANCE) && wave != Waves.CANARY) {
+      return new Go(Waves.NONE);
+    }
+    int instances = others.size() + 1;
+    List<Peer> ahead = ahead(self, others, nowNanos);
+    List<Peer> inWave = new ArrayList<>(ahead);
+    others.stream().filter(it -> it.runs(change) && isTrying(it, nowNanos)).forEach(inWave::add);
+    if (!inWave.isEmpty() && proofs + inWave.size() >= Waves.reach(wave, instances)) {
+      return waitFor(inWave.getFirst(), "has not proven it yet", nowNanos);
+    }
+    List<Peer> out = new ArrayList<>(ahead);
+    others.stream()
+        .filter(it -> it.instance().isRestarting() && !ahead.contains(it))
+        .forEach(out::add);
+    if (out.size() >= Waves.maxRestarting(instances) && self.serves()) {
+      return waitFor(out.getFirst(), "does not pass with the change yet", nowNanos);
+    }
+    return new Go(wave);
+  }
+
+  /// Returns those before this instance in the queue. Peers with a fault are passed one at a time,
+  /// because several may recover at once.
+  private List<Peer> ahead(Peer self, List<Peer> others, long nowNanos) {
+    long passes = timesOutOfPatience(nowNanos);
+    List<Peer> ahead = new ArrayList<>();
+    for (Peer peer : others) {
+      if (ORDER.compare(peer, self) < 0 && isQueued(peer)) {
+        if (peer.hasFault() && passes > 0) {
+          passes--;
+        } else if (peer.judgesItself() || timesOutOfPatience(nowNanos) == 0) {
+          ahead.add(peer);
+        }
+      }
+    }
+    return ahead;
+  }
+
+  private boolean isQueued(Peer peer) {
+    Publication.Stop stop = peer.published().stop();
+    return peer.published().takesTurns()
+        && !peer.runs(change)
+        && !peer.is(State.FAILING)
+        && (stop == null || stop.index() != change.index());
+  }
+
+  /// Whether a peer runs a version of which it will soon be known if it is good. One that has got
+  /// another version outside of the waves, as at its start, holds nobody up.
+  private boolean isTrying(Peer peer, long nowNanos) {
+    if (peer.is(State.FAILING)
+        || (peer.is(State.MAINTENANCE) && timesOutOfPatience(nowNanos) > 0)) {
+      return false;
+    } else if (!peer.judgesItself()) {
+      return peer.runs(change) && peer.hasLoadedInWave() && !hasProven(peer, nowNanos);
+    }
+    return peer.published().isOnProbation()
+        && (peer.hasLoadedInWave()
+            || (peer.runs(change) && peer.serves() && peer.published().takesTurns()));
+  }
+
+  /// A proof from before a retry does not count, so that one canary tries the version again.
+  private boolean vouches(Peer peer, long nowNanos) {
+    boolean isCurrent =
+        !retry.version().equals(change.version())
+            || (peer.hasLoadedInWave() && peer.published().loaded().index() >= retry.index());
+    return isCurrent && !peer.is(State.FAILING) && hasProven(peer, nowNanos);
+  }
+
+  private boolean hasProven(Peer peer, long nowNanos) {
+    if (peer.judgesItself()) {
+      return peer.runs(change) && !peer.published().isOnProbation();
+    }
+    Long sinceNanos = servingSinceNanos.get(peer.name());
+    return sinceNanos != null && !bake.minusNanos(nowNanos - sinceNanos).isPositive();
+  }
+
+  private void timeServing(List<Peer> others, long nowNanos) {
+    Map<String, Long> before = Map.copyOf(servingSinceNanos);
+    servingSinceNanos.clear();
+    for (Peer peer : others) {
+      if (!peer.judgesItself()
+          && peer.published().takesTurns()
+          && peer.runs(change)
+          && peer.serves()) {
+        servingSinceNanos.put(peer.name(), before.getOrDefault(peer.name(), nowNanos));
       }
     }
   }
 
-  /// Another process has started with the change, and says nothing about the end of the former one.
-  private boolean stoodAside(@Nullable Instance now, Instance before) {
-    Publication published = now == null ? null : now.publication();
-    Publication former = before.publication();
-    if (now == null
-        || published == null
-        || former == null
-        || !published.process().equals(former.process())) {
-      return false;
-    }
-    OptionalInt known =
-        before.state() == Instance.State.STARTING
-            ? Waves.knownWave(now.state(), published, change)
-            : Waves.publishedWave(published, change);
-    return known.equals(OptionalInt.of(Waves.NONE));
+  private long timesOutOfPatience(long nowNanos) {
+    return (nowNanos - waveSinceNanos) / patience.toNanos();
   }
 
-  /// The stop that another instance has published counts too: it may have seen a failure that was
-  /// over before this instance looked.
-  private Optional<Publication.Stop> findStop(Set<String> names, Map<String, Instance> byName) {
-    Stream<Publication.Stop> seenHere =
-        names.stream().flatMap(name -> stopBy(name, byName.get(name)).stream());
-    Stream<Publication.Stop> seenByOthers =
-        byName.values().stream()
-            .map(Instance::publication)
-            .filter(published -> published != null && published.prefix().equals(prefix))
-            .map(Publication::stop)
-            .filter(stop -> stop != null && stop.index() == change.index());
-    return Stream.concat(seenHere, seenByOthers)
-        .max(Comparator.comparing(Publication.Stop::isFailure));
+  private Wait waitFor(Peer peer, String predicate, long nowNanos) {
+    List<Duration> timers = new ArrayList<>();
+    timers.add(patience.minusNanos((nowNanos - waveSinceNanos) % patience.toNanos()));
+    servingSinceNanos.values().forEach(since -> timers.add(bake.minusNanos(nowNanos - since)));
+    timers.removeIf(timer -> !timer.isPositive());
+    return new Wait(Quoting.printable(peer.name()) + " " + predicate, Collections.min(timers));
   }
 
-  private Optional<Publication.Stop> stopBy(String name, @Nullable Instance instance) {
-    Publication published = instance == null ? null : instance.publication();
-    if (instance == null || published == null || !published.prefix().equals(prefix)) {
-      return stop(name + " has disappeared", false);
-    }
-    Publication.Refusal refusal = published.refusal();
-    if (refusal != null && refusal.revision().covers(change)) {
-      return stop(name + " has refused it: " + refusal.reason(), true);
-    }
-    return instance.state() == Instance.State.FAILING
-        ? stop(name + " fails: " + instance.problem(), true)
-        : Optional.empty();
+  private Halt halt(String reason) {
+    return new Halt(
+        new Publication.Stop(
+            change.version(), change.index(), Publication.shortened(reason), true));
   }
 
-  private Optional<Publication.Stop> stop(String reason, boolean isFailure) {
-    return Optional.of(
-        new Publication.Stop(change.index(), Publication.shortened(reason), isFailure));
+  private static Optional<Peer> first(List<Peer> peers, Predicate<Peer> test) {
+    return peers.stream().filter(test).findFirst();
   }
 
-  private boolean runsChange(@Nullable Instance instance) {
-    Publication published = instance == null ? null : instance.publication();
-    return instance != null
-        && published != null
-        && published.loaded().version().equals(change.version())
-        && (instance.state() == Instance.State.PASSING
-            || instance.state() == Instance.State.WARNING);
+  private static long count(List<Peer> peers, Predicate<Peer> test) {
+    return peers.stream().filter(test).count();
   }
 }

@@ -5,12 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import org.consulkv.rollout.Instance.State;
 import org.consulkv.testkit.seed.Gen;
 import org.jspecify.annotations.Nullable;
@@ -18,84 +14,100 @@ import org.jspecify.annotations.Nullable;
 /// The instances of a service that follow the protocol of `services run`, in ticks of one second.
 /// In each tick, each takes one step or none, so each reads the keys and the list at its own time.
 ///
-/// After each step, the model checks how many instances each write has reached. It does not count
-/// those that have started since, or were unavailable before they loaded it.
+/// After each step, the model judges by what the programs really run:
+///
+/// - At most one instance runs a version that none has proven, or is harmed by one.
+/// - No instance gets its turn for a version that one has refused.
+/// - A write restarts at most a quarter of the instances at a time.
+///
+/// The first and the last leave out instances that were unavailable for reasons of their own.
 ///
 /// Threading: confined to one thread.
 final class RolloutModel {
   private static final int BAKE_TICKS = 8;
   private static final String PREFIX = "config/";
 
-  /// The effect of a value on the program.
+  /// The effect of a version on the program.
   enum Effect {
     GOOD,
     INVALID,
-    CRASHES,
-    FAILS_CHECK
+
+    /// It fails until it has other files.
+    FAILS,
+
+    /// It fails until it has loaded a later good version.
+    DAMAGES
   }
 
-  /// One write, and the facts about its rollout.
-  private static final class Write {
-    final Revision revision;
-    final Effect effect;
-    final Set<Reader> exempt = new HashSet<>();
-    final Set<Reader> exposed = new HashSet<>();
-
-    /// The tick at which each instance was first seen to pass with a good value.
-    final Map<Reader, Integer> passedAt = new HashMap<>();
-
-    int fewestInstances = Integer.MAX_VALUE;
-    int mostInstances;
-
-    Write(Revision revision, Effect effect) {
-      this.revision = revision;
-      this.effect = effect;
+  private record Write(Revision revision, Effect effect, Revision retry) {
+    String version() {
+      return revision.version();
     }
   }
 
   private final Gen gen;
   private final List<Reader> readers = new ArrayList<>();
   private final List<Write> writes = new ArrayList<>();
+  private final List<Write> proven = new ArrayList<>();
   private int now;
   private int created;
+  private int mostInstances;
 
   RolloutModel(Gen gen, int instances) {
     this.gen = gen;
-    write(Effect.GOOD);
+    writes.add(new Write(new Revision("v0", 1), Effect.GOOD, Revision.NONE));
+    proven.add(writes.getFirst());
     for (int i = 0; i < instances; i++) {
       startInstance();
     }
   }
 
   void write(Effect effect) {
-    writes.add(new Write(new Revision("v" + writes.size(), writes.size() + 1), effect));
-    check();
+    write("v" + writes.size(), effect, false);
   }
 
-  /// Writes the first value again, as a guard does.
+  /// Writes the first version again, as a guard does.
   void restore() {
-    writes.add(new Write(new Revision("v0", writes.size() + 1), Effect.GOOD));
-    check();
+    write("v0", Effect.GOOD, false);
+  }
+
+  /// Writes any earlier version again, or leaves the files as they are.
+  void repeat(boolean isRetry) {
+    Write earlier = gen.onceIn(2) ? writes.getLast() : gen.oneOf(writes);
+    write(earlier.version(), earlier.effect(), isRetry);
+  }
+
+  private void write(String version, Effect effect, boolean isRetry) {
+    var revision = new Revision(version, writes.size() + 1);
+    writes.add(new Write(revision, effect, isRetry ? revision : writes.getLast().retry()));
   }
 
   void startInstance() {
-    var reader = new Reader(++created, writes.getLast());
-    readers.add(reader);
-    writes.forEach(write -> write.exempt.add(reader));
-    check();
+    readers.add(new Reader(++created, proven.getLast()));
+    mostInstances = Math.max(mostInstances, readers.size());
   }
 
   void removeInstance() {
     if (readers.size() > 1) {
-      readers.remove(gen.below(readers.size()));
+      readers.remove(anyReader());
     }
-    check();
   }
 
   /// Sets the state that an instance has for reasons other than its configuration.
   void disturbInstance(State state) {
-    gen.oneOf(readers).ownState = state;
+    anyReader().ownState = state;
     check();
+  }
+
+  /// Fills the disk of an instance for good.
+  void fillDisk() {
+    anyReader().isDiskFull = true;
+    check();
+  }
+
+  /// Prefers the canary.
+  private Reader anyReader() {
+    return gen.onceIn(2) ? readers.getFirst() : gen.oneOf(readers);
   }
 
   /// No instance can read or publish meanwhile, so the catalog shows no failure.
@@ -122,55 +134,49 @@ final class RolloutModel {
     }
   }
 
-  /// Runs until each instance has loaded or refused the last write, or has stopped its rollout.
-  void settle() {
-    for (int i = 0; i < 5000 && !readers.stream().allMatch(Reader::isIdle); i++) {
+  /// Runs until each instance that can write files runs the last write.
+  void assertArrival() {
+    for (int i = 0; i < 5000 && !hasArrived(); i++) {
       run(1);
     }
-    assertThat(readers).as("the rollout ends: %s", list()).allMatch(Reader::isIdle);
+    assertThat(hasArrived()).as(() -> writes.getLast() + " arrives: " + list()).isTrue();
   }
 
-  /// Ends all maintenance, for which later waves wait without a limit.
-  void endMaintenance() {
+  private boolean hasArrived() {
+    String version = writes.getLast().version();
+    return readers.stream().allMatch(it -> it.isDiskFull || it.running.version().equals(version));
+  }
+
+  /// Repairs the instances that fail for reasons of their own, or removes them.
+  void endFailures() {
+    readers.removeIf(it -> it.isDiskFull && it.isBroken && readers.size() > 1);
     readers.stream()
-        .filter(reader -> reader.ownState == State.MAINTENANCE)
+        .filter(reader -> reader.ownState == State.FAILING)
         .forEach(reader -> reader.ownState = State.PASSING);
   }
 
-  boolean hasArrived() {
-    String version = writes.getLast().revision.version();
-    return readers.stream().allMatch(it -> it.published.loaded().version().equals(version));
-  }
-
-  boolean hasStopped() {
-    return readers.stream().anyMatch(reader -> reader.published.stop() != null);
-  }
-
-  List<Instance> list() {
+  private List<Instance> list() {
     return readers.stream().map(Reader::instance).toList();
   }
 
   private void check() {
+    readers.stream().filter(Reader::isDisturbed).forEach(it -> it.disturbedAt = now);
+    assertAtMost(1, "are canaries", readers.stream().filter(Reader::isAtRisk).toList());
     for (Write write : writes) {
-      write.fewestInstances = Math.min(write.fewestInstances, readers.size());
-      write.mostInstances = Math.max(write.mostInstances, readers.size());
-      readers.forEach(reader -> reader.record(write));
-      long baked = write.passedAt.values().stream().filter(at -> now - at >= BAKE_TICKS).count();
-      long exposed =
-          readers.stream()
-              .filter(reader -> write.exposed.contains(reader) && !write.exempt.contains(reader))
-              .count();
-      if (baked < quarter(write.fewestInstances)) {
-        assertThat(exposed)
-            .as(() -> "exposed to " + write.revision + " at tick " + now + ": " + list())
-            .isLessThanOrEqualTo(baked == 0 ? 1 : quarter(write.mostInstances));
-      }
+      assertAtMost(
+          Math.max(1, mostInstances / 4),
+          "restart",
+          readers.stream().filter(it -> it.isRestarting && it.seen.equals(write)).toList());
     }
   }
 
-  /// The first two waves together.
-  private static int quarter(int instances) {
-    return Math.max(2, Math.ceilDiv(instances, 4));
+  private void assertAtMost(int limit, String what, List<Reader> found) {
+    int since = found.stream().mapToInt(it -> it.turnAt).min().orElse(0);
+    List<Integer> counted =
+        found.stream().filter(it -> it.disturbedAt < since).map(it -> it.number).toList();
+    if (counted.size() > limit) {
+      throw new AssertionError(counted + " " + what + " at tick " + now + ": " + list());
+    }
   }
 
   private final class Reader {
@@ -181,31 +187,39 @@ final class RolloutModel {
     /// The rest of a change that it has begun.
     final Queue<Runnable> steps = new ArrayDeque<>();
 
+    final List<Revision> refused = new ArrayList<>();
     Publication published;
     Write seen;
     Write running;
+    Write fallback;
     @Nullable Turn turn;
     State ownState = State.PASSING;
+    boolean isDiskFull;
     boolean isRestarting;
     boolean isBroken;
+    int turnAt;
+    int disturbedAt = -1;
+    int passedTicks;
 
-    /// The ticks until a bad value shows.
+    /// The ticks until a bad version shows.
     int ticksToFailure;
 
     Reader(int number, Write first) {
       this.number = number;
-      seen = first;
+      seen = writes.getFirst();
       running = first;
-      isBroken = first.effect != Effect.GOOD;
-      published = Publication.of(PREFIX, "p" + number, true, first.revision, 0);
+      fallback = first;
+      published =
+          Publication.of(PREFIX, "p" + number, true, first.revision(), Waves.NONE)
+              .proving(first.revision());
     }
 
-    boolean isIdle() {
-      return steps.isEmpty() && turn == null && ticksToFailure == 0 && hasSeenLastWrite();
+    boolean isDisturbed() {
+      return isDiskFull || ownState == State.FAILING || ownState == State.MAINTENANCE;
     }
 
-    boolean hasSeenLastWrite() {
-      return seen.revision.equals(writes.getLast().revision);
+    boolean isAtRisk() {
+      return isBroken || proven.stream().noneMatch(it -> it.version().equals(running.version()));
     }
 
     State state() {
@@ -215,83 +229,103 @@ final class RolloutModel {
       return isRestarting ? State.STARTING : isBroken ? State.FAILING : ownState;
     }
 
-    Instance instance() {
-      return new Instance("node", "web" + number, number, state(), "", published);
+    boolean passes() {
+      return state() == State.PASSING || state() == State.WARNING;
     }
 
-    void record(Write write) {
-      boolean hasFiles = published.loaded().version().equals(write.revision.version());
-      boolean isUnavailable = state() == State.FAILING || state() == State.MAINTENANCE;
-      if (!write.exposed.contains(this) && (hasFiles || isUnavailable)) {
-        write.exempt.add(this);
-      }
-      if (hasFiles && !isUnavailable && !isRestarting && write.effect == Effect.GOOD) {
-        write.passedAt.putIfAbsent(this, now);
-      }
+    Instance instance() {
+      return new Instance(
+          "node", "web" + number, number, state(), "", published, state() == State.STARTING);
     }
 
     void runProgram() {
       if (ticksToFailure > 0 && --ticksToFailure == 0) {
         isBroken = true;
       }
+      passedTicks = passes() ? passedTicks + 1 : 0;
     }
 
     void step() {
       if (!steps.isEmpty()) {
         steps.remove().run();
-      } else if (!hasSeenLastWrite() && gen.onceIn(2)) {
-        seen = writes.getLast();
-        turn = null;
-        if (seen.revision.version().equals(published.loaded().version())) {
-          published = published.keeping(seen.revision);
-        } else {
-          turn = new Turn(published, seen.revision, Duration.ofSeconds(BAKE_TICKS));
-        }
+      } else if (published.isOnProbation() && isBroken && running.effect() != Effect.GOOD) {
+        heal();
+      } else if (published.isOnProbation() && passedTicks >= BAKE_TICKS) {
+        fallback = running;
+        proven.add(running);
+        published = published.proving(published.loaded());
+      } else if (published.isHarmed() && passes()) {
+        published = published.recovering();
+      } else if (!seen.equals(writes.getLast()) && gen.onceIn(2)) {
+        see(writes.getLast());
       } else if (turn != null) {
-        switch (turn.observe(list(), Duration.ofSeconds(now).toNanos())) {
-          case Turn.Wait _ -> {}
-          case Turn.Halt(Publication.Stop stop) -> {
-            turn = null;
-            published = published.stopping(stop);
-          }
-          case Turn.Go(int wave) -> {
-            turn = null;
-            plan(seen, wave);
-          }
+        decide(turn.observe(list(), Duration.ofSeconds(now).toNanos()));
+      }
+    }
+
+    void see(Write write) {
+      seen = write;
+      turn = null;
+      refused.removeIf(write.retry()::voids);
+      published = published.retrying(write.retry());
+      if (write.version().equals(running.version())) {
+        published = published.keeping(write.revision());
+      } else {
+        turn = new Turn(published, write.revision(), write.retry(), Duration.ofSeconds(BAKE_TICKS));
+      }
+    }
+
+    void decide(Turn.Decision decision) {
+      switch (decision) {
+        case Turn.Wait _ -> {}
+        case Turn.Halt(Publication.Stop stop) -> {
+          turn = null;
+          published = published.stopping(stop);
+        }
+        case Turn.Go(int wave) -> {
+          assertThat(readers.stream().flatMap(it -> it.refused.stream()))
+              .as(() -> "web" + number + " loads " + seen + ": " + list())
+              .noneMatch(it -> it.version().equals(seen.version()) && !seen.retry().voids(it));
+          turn = null;
+          turnAt = isAtRisk() ? turnAt : now;
+          plan(seen, wave);
         }
       }
     }
 
     void plan(Write write, int wave) {
-      var refusal = new Publication.Refusal(write.revision, wave, write.effect.name());
-      Publication before = published;
-      Write former = running;
-      if (write.effect == Effect.INVALID) {
+      if (isDiskFull) {
+        steps.add(() -> published = published.faulting("the disk is full"));
+      } else if (write.effect() == Effect.INVALID) {
+        steps.add(() -> refuse(write.revision(), wave));
+      } else {
+        steps.add(() -> isRestarting = restarts && !isBroken);
         steps.add(() -> {
-          write.exposed.add(this);
-          published = before.refusing(refusal);
+          published = published.loading(write.revision(), wave);
+          isBroken &= write.effect() != Effect.GOOD;
+          running = write;
+          passedTicks = 0;
+          ticksToFailure = write.effect() == Effect.GOOD ? 0 : 1 + gen.below(BAKE_TICKS - 1);
         });
-        return;
-      }
-      steps.add(() -> isRestarting = restarts);
-      steps.add(() -> {
-        write.exposed.add(this);
-        published = before.loading(write.revision, wave);
-        apply(write);
-      });
-      steps.add(() -> isRestarting = false);
-      if (write.effect == Effect.CRASHES) {
-        steps.add(() -> {
-          published = before.refusing(refusal);
-          apply(former);
-        });
+        steps.add(() -> isRestarting = false);
       }
     }
 
-    void apply(Write write) {
-      running = write;
-      isBroken = false;
-      ticksToFailure = write.effect == Effect.GOOD ? 0 : 1 + gen.below(BAKE_TICKS - 1);
+    void heal() {
+      Publication before = published;
+      published = before.loading(fallback.revision(), Waves.NONE);
+      refuse(before.loaded(), before.wave());
+      isBroken = running.effect() == Effect.DAMAGES;
+      running = fallback;
+      ticksToFailure = 0;
+      if (turn != null) {
+        see(seen);
+      }
+    }
+
+    void refuse(Revision revision, int wave) {
+      refused.add(revision);
+      published = published.refusing(new Publication.Refusal(revision, wave, "bad"));
     }
   }
 }

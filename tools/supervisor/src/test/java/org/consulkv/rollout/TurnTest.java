@@ -34,28 +34,65 @@ class TurnTest {
   }
 
   @Test
-  void aCanaryThatFailsAsANewProcessStopsTheRollout() {
-    assertThat(second.observe(list(State.PASSING, old(1)), 0)).isInstanceOf(Turn.Wait.class);
+  void theNextInstanceReplacesACanaryThatHasDisappeared() {
+    var stop = new Publication.Stop(CHANGE.index(), "web0 has disappeared", false);
 
-    assertThat(second.observe(list(State.FAILING, old(9).loading(CHANGE, Waves.NONE)), 1))
+    assertThat(second.observe(list(State.PASSING, old(1).stopping(stop)), 0))
+        .isEqualTo(new Turn.Go(Waves.CANARY));
+  }
+
+  @Test
+  void stopsWhenACanaryFailsThatDoesNotHealItself() {
+    assertThat(second.observe(list(State.FAILING, old(1).loading(CHANGE, Waves.CANARY)), 0))
         .isInstanceOf(Turn.Halt.class);
   }
 
   @Test
-  void aLateReaderDoesNotReplaceACanaryThatHasDisappeared() {
-    var stop = new Publication.Stop(CHANGE.index(), "web1 has disappeared", false);
-    List<Instance> list =
-        List.of(
-            instance(2, State.PASSING, old(2)), instance(3, State.PASSING, old(3).stopping(stop)));
+  void passesAnOldReaderThatDoesNotTakeItsTurn() {
+    List<Instance> list = list(State.PASSING, old(1));
+    Duration patience = Turn.PATIENCE.plus(BAKE);
 
-    assertThat(second.observe(list, 0)).isEqualTo(new Turn.Halt(stop));
+    assertThat(second.observe(list, 0))
+        .isEqualTo(new Turn.Wait("web1 on node has not proven it yet", patience));
+    assertThat(second.observe(list, patience.toNanos())).isEqualTo(new Turn.Go(Waves.CANARY));
   }
 
   @Test
-  void aLateReaderDoesNotLoadAChangeThatIsBeingWithdrawn() {
-    Publication withdrawn = old(1).loading(new Revision(OLD.version(), 3), Waves.NONE);
+  void anAdoptedRefusalHoldsInAnotherClusterUntilARetry() {
+    Publication peer =
+        proven(1).inCluster("lost").adopting(List.of(new Revision(CHANGE.version(), 900)));
+    List<Instance> list = list(State.FAILING, peer);
+    Publication own = proven(2).inCluster("restored");
 
-    assertThat(second.observe(list(State.FAILING, withdrawn), 0)).isInstanceOf(Turn.Halt.class);
+    assertThat(new Turn(own, CHANGE, BAKE).observe(list, 0)).isInstanceOf(Turn.Halt.class);
+    assertThat(new Turn(own, CHANGE, CHANGE, BAKE).observe(list, 0))
+        .isEqualTo(new Turn.Go(Waves.CANARY));
+  }
+
+  @Test
+  void aRepairArrivesAtOnceWhenAllAreDown() {
+    List<Instance> list =
+        List.of(instance(1, State.FAILING, harmed(1)), instance(2, State.FAILING, proven(2)));
+
+    assertThat(new Turn(harmed(1), CHANGE, BAKE).observe(list, 0))
+        .isEqualTo(new Turn.Go(Waves.CANARY));
+    assertThat(second.observe(list, 0)).isEqualTo(new Turn.Go(Waves.NONE));
+  }
+
+  @Test
+  void aFailureAfterTheRecoveryHoldsNobodyUp() {
+    assertThat(second.observe(list(State.FAILING, harmed(1)), 0)).isInstanceOf(Turn.Wait.class);
+    assertThat(second.observe(list(State.FAILING, harmed(1).recovering()), 0))
+        .isEqualTo(new Turn.Go(Waves.CANARY));
+  }
+
+  @Test
+  void aProofFromBeforeARetryOpensNoWave() {
+    var retry = new Revision(CHANGE.version(), 5);
+    Publication first = proven(1).loading(CHANGE, Waves.CANARY).proving(CHANGE);
+
+    assertThat(new Turn(proven(2), retry, retry, BAKE).observe(list(State.PASSING, first), 0))
+        .isEqualTo(new Turn.Go(Waves.CANARY));
   }
 
   @Test
@@ -76,6 +113,16 @@ class TurnTest {
     return new Instance("node", "web" + number, number, state, "", published);
   }
 
+  private static Publication harmed(int process) {
+    return proven(process)
+        .refusing(new Publication.Refusal(new Revision("bad", 1), Waves.CANARY, "fails"));
+  }
+
+  private static Publication proven(int process) {
+    return old(process).proving(OLD);
+  }
+
+  /// A reader of 2.2, which publishes no proof.
   private static Publication old(int process) {
     return Publication.of("config/", "p" + process, true, OLD, Waves.NONE);
   }

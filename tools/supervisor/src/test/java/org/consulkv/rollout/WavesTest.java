@@ -1,41 +1,57 @@
 package org.consulkv.rollout;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.consulkv.rollout.Instance.State;
 import org.consulkv.rollout.RolloutModel.Effect;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 
-/// Rollouts in the [RolloutModel], which checks after each step that only the wave is exposed.
+/// Rollouts in the [RolloutModel], which judges each step.
 class WavesTest {
+  @SeededTest(runs = 500)
+  void harmsOneInstanceWhateverIsWritten(Gen gen) {
+    var model = new RolloutModel(gen, 1 + gen.below(12));
+    for (int events = 1 + gen.below(12); events > 0; events--) {
+      switch (gen.below(6)) {
+        case 0 -> model.restore();
+        case 1 -> model.repeat(gen.onceIn(3));
+        case 2 -> model.startInstance();
+        default -> model.write(gen.oneOf(Effect.values()));
+      }
+      model.run(gen.below(30));
+    }
+
+    model.write(Effect.GOOD);
+    model.assertArrival();
+  }
+
   @SeededTest(runs = 300)
-  void exposesOnlyTheWaveWhileInstancesComeGoAndFail(Gen gen) {
+  void keepsTheRulesWhileInstancesComeGoAndFail(Gen gen) {
     var model = new RolloutModel(gen, 1 + gen.below(20));
     model.write(gen.oneOf(Effect.values()));
     for (int events = gen.below(10); events > 0; events--) {
       model.run(gen.below(12));
-      switch (gen.below(7)) {
+      switch (gen.below(9)) {
         case 0 -> model.startInstance();
         case 1 -> model.removeInstance();
         case 2 -> model.loseLeader();
         case 3 -> model.write(gen.oneOf(Effect.values()));
         case 4 -> model.restore();
+        case 5 -> model.repeat(gen.onceIn(3));
+        case 6 -> model.fillDisk();
         default ->
             model.disturbInstance(
                 gen.oneOf(State.FAILING, State.MAINTENANCE, State.WARNING, State.PASSING));
       }
     }
-    model.endMaintenance();
-    model.settle();
+    model.run(100);
+    model.endFailures();
 
     model.write(Effect.GOOD);
-    model.settle();
-    assertThat(model.hasArrived()).as("after the faults: %s", model.list()).isTrue();
+    model.assertArrival();
   }
 
-  @SeededTest(runs = 200)
-  void aGoodValueArrivesIfNoInstanceFailsOrDisappearsMeanwhile(Gen gen) {
+  @SeededTest(runs = 300)
+  void aGoodVersionArrivesWithoutAFurtherWrite(Gen gen) {
     var model = new RolloutModel(gen, 1 + gen.below(20));
     for (int i = gen.below(4); i > 0; i--) {
       model.disturbInstance(gen.oneOf(State.FAILING, State.MAINTENANCE, State.WARNING));
@@ -43,30 +59,31 @@ class WavesTest {
     model.write(Effect.GOOD);
     for (int events = gen.below(6); events > 0; events--) {
       model.run(gen.below(12));
-      switch (gen.below(3)) {
+      switch (gen.below(6)) {
         case 0 -> model.startInstance();
         case 1 -> model.loseLeader();
+        case 2 -> model.removeInstance();
+        case 3 -> model.fillDisk();
+        case 4 -> model.disturbInstance(State.MAINTENANCE);
         default -> model.write(Effect.GOOD);
       }
     }
-    model.settle();
 
-    assertThat(model.hasArrived()).as("%s", model.list()).isTrue();
-    assertThat(model.hasStopped()).isFalse();
+    model.assertArrival();
   }
 
   @SeededTest(runs = 200)
-  void aBadValueIsWithdrawnFromAllAtAnyTime(Gen gen) {
+  void aBadVersionIsWithdrawnFromAllAtAnyTime(Gen gen) {
     var model = new RolloutModel(gen, 2 + gen.below(8));
-    model.write(gen.oneOf(Effect.INVALID, Effect.CRASHES, Effect.FAILS_CHECK));
+    model.write(gen.oneOf(Effect.INVALID, Effect.FAILS, Effect.DAMAGES));
     model.run(gen.below(15));
     if (gen.onceIn(2)) {
       model.loseLeader();
       model.run(gen.below(15));
     }
     model.restore();
-    model.settle();
+    model.run(30);
 
-    assertThat(model.hasArrived()).as("%s", model.list()).isTrue();
+    model.assertArrival();
   }
 }

@@ -1,0 +1,50 @@
+package org.consulkv.rollout;
+
+import org.consulkv.rollout.Instance.State;
+
+/// An instance that reads the same folder as the one that looks, which is a peer too.
+///
+/// @param published with the indexes of the current cluster
+record Peer(Instance instance, Publication published) {
+
+  String name() {
+    return instance.name();
+  }
+
+  boolean is(State state) {
+    return instance.state() == state;
+  }
+
+  /// A warning is no failure, because such an instance is still in discovery.
+  boolean serves() {
+    return is(State.PASSING) || is(State.WARNING);
+  }
+
+  boolean runs(Revision revision) {
+    return published.loaded().version().equals(revision.version());
+  }
+
+  boolean hasLoadedInWave() {
+    return published.wave() != Waves.NONE;
+  }
+
+  /// False for a reader of 2.2, which neither proves nor withdraws what it loads.
+  boolean judgesItself() {
+    return published.proven() != null;
+  }
+
+  boolean hasFault() {
+    return !published.fault().isEmpty();
+  }
+
+  /// Whether it is the canary only if nobody else can be.
+  boolean standsAside() {
+    return hasFault() || is(State.MAINTENANCE);
+  }
+
+  /// Whether it is out of discovery because of a version that it has loaded in its turn.
+  boolean isHarmed() {
+    boolean failsOnProbation = is(State.FAILING) && hasLoadedInWave() && published.isOnProbation();
+    return failsOnProbation || (published.isHarmed() && (is(State.FAILING) || is(State.STARTING)));
+  }
+}
