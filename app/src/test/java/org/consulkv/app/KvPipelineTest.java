@@ -104,6 +104,27 @@ class KvPipelineTest {
   }
 
   @Test
+  void touchesNoSignalAndSuggestsNoWiderUndo() throws Exception {
+    String script =
+        """
+        put app/d/a old; put app/d/.now 1; good=$(now)
+        put app/d/a new; put app/d/.now 2; put app/d/..retry x; put app/d/.git/b new
+        consul kv rollback -recurse -guard=web -bake=100ms -exclude=x -at=$good app/d/
+        show app/d/.now; show app/d/..retry; show app/d/.git/b
+        consul kv delete -guard=web -bake=100ms app/d/a
+        consul kv delete -guard=web -bake=100ms app/d/a
+        consul kv import -token=root -guard=web -bake=100ms '[{"key":"x/a"},{"key":"y/a"}]'
+        """;
+    assertThat(run(script))
+        .containsSubsequence(
+            "app/d/.now=2\napp/d/..retry=x\napp/d/.git/b=none",
+            "consul kv rollback -at=",
+            "Deleted key",
+            "Deleted key",
+            "consul kv delete -- x/a");
+  }
+
+  @Test
   void plansAsJsonWithoutReadingAnExcludedFolder() throws Exception {
     String script =
         """

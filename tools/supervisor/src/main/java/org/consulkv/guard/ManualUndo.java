@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
@@ -45,8 +46,12 @@ final class ManualUndo implements AutoCloseable {
       instruction = "";
       return;
     }
-    boolean isFolder = write instanceof GuardedWrite.OfFolder;
-    OptionalLong point = pointInHistory(client, write.path(), isFolder);
+    boolean isFolder = !write.keys().equals(Set.of(write.path()));
+    // A rollback of all keys would take back the later changes of everybody else.
+    OptionalLong point =
+        write.path().isEmpty()
+            ? OptionalLong.empty()
+            : pointInHistory(client, write.path(), isFolder);
     String how;
     if (point.isPresent()) {
       String options = (isFolder ? "-recurse -at=" : "-at=") + point.getAsLong();

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.directory.Exclusions;
+import org.consulkv.folder.KeyFiles;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.PercentEncoding;
@@ -35,13 +36,13 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
       return all;
     }
 
-    /// Tests a name without the prefix.
+    /// Tests a name without the prefix. A former value of `.now` would make readers skip the waves.
     Predicate<String> names() {
-      if (patterns.isEmpty()) {
-        return name -> recurse || name.isEmpty();
+      if (!recurse) {
+        return String::isEmpty;
       }
       var exclusions = new Exclusions(true, relativePatterns());
-      return name -> !exclusions.contains(name);
+      return name -> !exclusions.hasPatternFor(name) && !KeyFiles.isControl(name);
     }
   }
 
