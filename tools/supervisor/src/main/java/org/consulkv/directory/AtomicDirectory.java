@@ -164,6 +164,11 @@ public final class AtomicDirectory implements AutoCloseable {
 
   /// Returns the generation that readers see, which an earlier process may have written.
   public Optional<Generation> current() throws IOException {
+    return currentIn(root);
+  }
+
+  /// As [#current], for any directory, and without its lock.
+  public static Optional<Generation> currentIn(Path root) throws IOException {
     if (!Files.isSymbolicLink(root.resolve(DATA))) {
       return Optional.empty();
     }

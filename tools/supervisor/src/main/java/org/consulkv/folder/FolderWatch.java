@@ -185,7 +185,8 @@ public final class FolderWatch {
     return !former.isEmpty() && !named.isEmpty() && !former.equals(named);
   }
 
-  private static String version(SortedMap<String, byte[]> files) {
+  /// The version that these files have.
+  public static String version(SortedMap<String, byte[]> files) {
     MessageDigest digest = Sha256.newDigest();
     files.forEach((name, value) -> {
       digest.update((name.length() + ":" + value.length + ":" + name).getBytes(UTF_8));

@@ -85,6 +85,14 @@ public record SyncPlan(
     return LineDiff.ofValues(before.getOrDefault(name, none), writes.getOrDefault(name, none));
   }
 
+  /// The values of the target after the changes.
+  public SortedMap<String, byte[]> after() {
+    SortedMap<String, byte[]> values = new TreeMap<>(before);
+    values.keySet().removeAll(deletions);
+    values.putAll(writes);
+    return values;
+  }
+
   /// Prints a line for each change.
   ///
   /// @param folder precedes each name

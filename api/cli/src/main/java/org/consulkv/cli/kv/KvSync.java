@@ -10,6 +10,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -215,19 +216,32 @@ public final class KvSync extends ClientCommand {
       throws IOException {
     KeyFiles files = KeyFiles.of(keys, exclusions);
     files.warnings().forEach(terminal::error);
-    Exclusions untouched = exclusions.showing(files.values().keySet());
+    // An init container runs again on the directory that -watch has kept.
+    Optional<Path> generation =
+        AtomicDirectory.currentIn(directory).map(AtomicDirectory.Generation::path);
+    Path target = generation.orElse(directory);
+    Exclusions unread =
+        generation.isPresent()
+            ? new Exclusions(true, List.of())
+            : exclusions.showing(files.values().keySet());
     SyncPlan plan =
         plan(
             files.values(),
-            DirectoryReader.target(directory, untouched),
+            DirectoryReader.target(target, unread),
             name -> KeyFiles.isControl(name) || exclusions.contains(name));
     int fileMode = AtomicDirectory.parseMode("mode", mode.text());
-    var update = new DirectoryUpdate(directory, plan.writes(), plan.deletions(), fileMode);
+    var update = new DirectoryUpdate(target, plan.writes(), plan.deletions(), fileMode);
     print(plan, directory + "/", terminal);
     if (dryRun.isOn() || plan.isEmpty()) {
       return unapplied(plan, keys, terminal);
     }
-    update.apply();
+    if (generation.isEmpty()) {
+      update.apply();
+    } else {
+      try (AtomicDirectory linked = AtomicDirectory.open(directory, fileMode)) {
+        linked.replace(FolderWatch.version(plan.after()), plan.after());
+      }
+    }
     return applied(plan, keys.index(), terminal);
   }
 

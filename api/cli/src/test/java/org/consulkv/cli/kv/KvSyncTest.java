@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.directory.AtomicDirectory;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.testkit.machine.Await;
@@ -227,6 +229,19 @@ class KvSyncTest {
         .containsExactly("rwx------", "rwx------", "rw-------");
     assertThat(sync("-to-files", "-mode=0440")).isZero();
     assertThat(List.of(mode("e"), mode("e/a"))).containsExactly("rwxr-x---", "r--r-----");
+  }
+
+  @Test
+  void anInitContainerRunsAgainAfterAWatch() throws IOException {
+    try (AtomicDirectory watched = AtomicDirectory.open(root, 0b110_000_000)) {
+      watched.replace("1", Map.of("d/a", new byte[1], ".old", "1".getBytes(UTF_8)));
+    }
+    keys("d/a=2");
+    assertThat(sync("-to-files")).as(shell.err()).isZero();
+    assertThat(root.resolve("d")).isSymbolicLink();
+    assertThat(root.resolve("d/a")).hasContent("2");
+    assertThat(root.resolve(".old")).hasContent("1");
+    assertThat(sync("-to-files", "-dry-run")).isZero();
   }
 
   private String mode(String name) throws IOException {
