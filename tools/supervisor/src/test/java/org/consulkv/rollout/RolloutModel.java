@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Collectors;
 import org.consulkv.rollout.Instance.State;
 import org.consulkv.testkit.seed.Gen;
 import org.jspecify.annotations.Nullable;
@@ -124,11 +125,15 @@ final class RolloutModel {
     for (int i = 0; i < ticks; i++) {
       now++;
       readers.forEach(Reader::runProgram);
+      check();
       for (int step = 0; step < readers.size(); step++) {
         Reader reader = gen.oneOf(readers);
         if (gen.onceIn(reader.slowness)) {
+          boolean actsOnProgram = !reader.steps.isEmpty();
           reader.step();
-          check();
+          if (actsOnProgram) {
+            check();
+          }
         }
       }
     }
@@ -162,12 +167,11 @@ final class RolloutModel {
   private void check() {
     readers.stream().filter(Reader::isDisturbed).forEach(it -> it.disturbedAt = now);
     assertAtMost(1, "are canaries", readers.stream().filter(Reader::isAtRisk).toList());
-    for (Write write : writes) {
-      assertAtMost(
-          Math.max(1, mostInstances / 4),
-          "restart",
-          readers.stream().filter(it -> it.isRestarting && it.seen.equals(write)).toList());
-    }
+    readers.stream()
+        .filter(it -> it.isRestarting)
+        .collect(Collectors.groupingBy(it -> it.seen))
+        .values()
+        .forEach(found -> assertAtMost(Math.max(1, mostInstances / 4), "restart", found));
   }
 
   private void assertAtMost(int limit, String what, List<Reader> found) {

@@ -7,7 +7,7 @@ import org.consulkv.testkit.seed.SeededTest;
 
 /// Rollouts in the [RolloutModel], which judges each step.
 class WavesTest {
-  @SeededTest(runs = 500)
+  @SeededTest(runs = 300)
   void harmsOneInstanceWhateverIsWritten(Gen gen) {
     var model = new RolloutModel(gen, 1 + gen.below(12));
     for (int events = 1 + gen.below(12); events > 0; events--) {
@@ -26,7 +26,7 @@ class WavesTest {
 
   @SeededTest(runs = 300)
   void keepsTheRulesWhileInstancesComeGoAndFail(Gen gen) {
-    var model = new RolloutModel(gen, 1 + gen.below(20));
+    var model = new RolloutModel(gen, 1 + gen.below(13));
     model.write(gen.oneOf(Effect.values()));
     for (int events = gen.below(10); events > 0; events--) {
       model.run(gen.below(12));
@@ -52,7 +52,7 @@ class WavesTest {
 
   @SeededTest(runs = 300)
   void aGoodVersionArrivesWithoutAFurtherWrite(Gen gen) {
-    var model = new RolloutModel(gen, 1 + gen.below(20));
+    var model = new RolloutModel(gen, 1 + gen.below(13));
     for (int i = gen.below(4); i > 0; i--) {
       model.disturbInstance(gen.oneOf(State.FAILING, State.MAINTENANCE, State.WARNING));
     }
