@@ -19,11 +19,13 @@ class ConfigurationFilesTest {
   /// - `published FILTER` tests the publication of the instance with jq.
   private static final String FUNCTIONS =
       """
+      ACL="$ACL kv_history { enabled = true }"
       cluster 'node "_agentless" { policy = "write" }
         node_prefix "" { policy = "read" } key_prefix "config/web/" { policy = "read" }'
       put() { sed "s|return 200 up;|$1|" nginx.conf | admin kv/config/web/nginx.conf -X PUT --data-binary @- -o /dev/null; }
       says() { [ "$(curl -s localhost:8080)" = $1 ]; }
       published() { admin health/checks/web | jq -e ".[] | select(.Name == \\"Configuration\\").Notes | fromjson | $1" >/dev/null; }
+      proven() { published '.Proven.Version == .Version'; }
       passes() { [ "$(admin 'health/service/web?passing' | jq length)" = 1 ]; }
       ip address add 10.1.0.1 dev lo
       NGINX="$WEB_SERVER -p $PWD -e nginx.log"
@@ -49,7 +51,8 @@ class ConfigurationFilesTest {
         before=$(changed)
 
         put 'return 200 two;'; await says two; await published '.Wave == 1'
-        put 'nonsense;'; await published '.Refused.Reason | test("unknown directive")'
+        put 'nonsense;'; await published '.Refused.Reason == "-validate exited with 1"'
+        grep -q 'unknown directive' run.log
         put 'return 200 two;'; admin kv/config/web/hang -X PUT -d x -o /dev/null
         await published '.Refused.Reason | test("has not ended within 2s")'; await none tail
         admin kv/config/web/hang/below -X PUT -d x -o /dev/null
@@ -72,9 +75,9 @@ class ConfigurationFilesTest {
         kind,
         """
         put 'return 200 one;'
-        $RUN -grace=4s -- $NGINX -c files/nginx.conf 2>run.log & run=$!
+        $RUN -grace=4s -bake=1s -- $NGINX -c files/nginx.conf 2>run.log & run=$!
         await passes; created=$(admin catalog/service/web | jq '.[].CreateIndex')
-        put 'return 200 two;'; await says two; await passes
+        put 'return 200 two;'; await says two; await passes; await proven
 
         put 'nonsense;'; await published '.Refused.Reason == "the program exited with 1"'
         await says two; await passes
@@ -86,9 +89,10 @@ class ConfigurationFilesTest {
         guarded config/wbe/nginx.conf x || :; grep -q 'which this write does not change' guard.log
         put 'return 200 two;'
         guarded config/web/nginx.conf "$(sed 's/200 up/500 bad/' nginx.conf)" & status $! 1
-        says two; passes
+        await says two; await passes
 
-        put 'return 500 bad;'; await says bad
+        put "if (-f $PWD/down) { return 500 bad; } return 200 fragile;"; await says fragile; await proven
+        touch down; await says bad
         fails() { admin health/state/critical | jq -e 'map(.Name) == ["HTTP"]' >/dev/null; }
         await fails
         put 'return 200 three;'; await says three; await passes; published '.Wave == 0'
@@ -98,6 +102,39 @@ class ConfigurationFilesTest {
         admin health/checks/web | grep -q repair
         [ $(admin catalog/service/web | jq '.[].CreateIndex') = $created ]
         kill $run; status $run 0; await unlisted; none nginx
+        """);
+  }
+
+  @Test
+  void anInstanceHealsItselfAndNoStartLoadsWhatItHasRefused() throws Exception {
+    run(
+        "local",
+        """
+        start() { $RUN -reload=HUP -bake=3s -- $NGINX -c files/nginx.conf 2>>run.log & run=$!; await passes; }
+        put 'return 200 good;'; start; await proven
+        put 'return 200 unproven;'; await says unproven
+        put 'return 500 bad;'; await published '.Refused.Reason == "the check HTTP fails"'
+        await says good; await passes
+
+        consul services run -name=web -id=new -drain=0s -config=config/web/:new -- grep -q good new/nginx.conf
+        rm -r files; await grep -qs good files/nginx.conf; await test -e files/..rollout
+        kill $run; status $run 0; await unlisted
+        start; says good; published '.Refused != null'; proven
+        put 'return 200 fixed;'; await says fixed
+        """);
+  }
+
+  @Test
+  void aLocalFaultIsNoRefusalAndIsRetried() throws Exception {
+    run(
+        "local",
+        """
+        put 'return 200 one;'
+        $RUN -reload=HUP -- $NGINX -c files/nginx.conf 2>run.log &
+        await passes; mkdir files/extra; touch files/extra/foreign
+        admin kv/config/web/extra/key -X PUT -d x -o /dev/null
+        await published '.Fault != null and .Refused == null'
+        rm -r files/extra; await test -e files/extra/key; await published '.Fault == null'
         """);
   }
 

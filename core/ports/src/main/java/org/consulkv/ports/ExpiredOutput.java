@@ -7,6 +7,10 @@ public final class ExpiredOutput {
 
   private ExpiredOutput() {}
 
+  public static boolean matches(String output) {
+    return output.startsWith(EXPIRED);
+  }
+
   /// Returns an output that never ends with [PresenceOutput#LOST], because an expiry must end
   /// sessions.
   public static String after(String last) {
@@ -16,8 +20,6 @@ public final class ExpiredOutput {
     if (last.isEmpty()) {
       return EXPIRED;
     }
-    return last.startsWith(EXPIRED)
-        ? last
-        : EXPIRED + " (last output before timeout follows): " + last;
+    return matches(last) ? last : EXPIRED + " (last output before timeout follows): " + last;
   }
 }

@@ -118,9 +118,12 @@ class ConfigRolloutTest {
       assertThat(instancesWith("loaded", "invalid")).as(this::output).isZero();
       assertThat(instancesWith("loaded", "crashes")).as(this::output).isOne();
       assertThat(instancesWith("loaded", "fails")).as(this::output).isOne();
-      // If a probe has failed during the restart, the catalog keeps its output for a while.
+      // The guard sees the failing check, or the refusal that follows it.
       assertThat(read(folder.resolve("writer.log")))
-          .contains("unknown directive", signals ? "500" : "fails: HTTP");
+          .contains("-validate exited with 1")
+          .containsAnyOf("fails: HTTP", "the check HTTP fails")
+          .doesNotContain("unknown directive");
+      assertThat(read(folder.resolve("readers.log"))).contains("unknown directive");
     }
   }
 

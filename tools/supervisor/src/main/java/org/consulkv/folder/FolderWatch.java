@@ -181,6 +181,21 @@ public final class FolderWatch {
         last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index(), retry, named);
   }
 
+  /// Reads an earlier revision from the history.
+  ///
+  /// @throws ClientError if the request fails, as it does without a history
+  /// @throws CommandError if the keys at that index are not those of the version
+  public Keys former(Revision revision) {
+    Response response =
+        SyncedPrefix.request(client, prefix).param("at", Long.toString(revision.index())).send();
+    SortedMap<String, byte[]> files =
+        KeyFiles.of(SyncedPrefix.read(response, prefix), exclusions).values();
+    if (!version(files).equals(revision.version())) {
+      throw new CommandError("the history has other keys at index " + revision.index());
+    }
+    return new Keys(revision, files, false, Revision.NONE, cluster);
+  }
+
   private static boolean differ(String former, String named) {
     return !former.isEmpty() && !named.isEmpty() && !former.equals(named);
   }

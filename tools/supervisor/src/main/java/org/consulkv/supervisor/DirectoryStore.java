@@ -48,6 +48,11 @@ final class DirectoryStore implements FileStore {
   }
 
   @Override
+  public boolean repair() throws IOException {
+    return directory.repair();
+  }
+
+  @Override
   public String recall() throws IOException {
     return Files.exists(root.resolve(MEMORY)) ? Files.readString(root.resolve(MEMORY)) : "";
   }

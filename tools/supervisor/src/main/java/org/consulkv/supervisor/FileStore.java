@@ -28,6 +28,12 @@ public interface FileStore extends AutoCloseable {
   /// Shows the files to the program, all at once.
   void activate(Generation files) throws IOException;
 
+  /// Brings back single files that were deleted from the current ones, and returns whether any
+  /// were. A store that can lose only all of them has nothing to do.
+  default boolean repair() throws IOException {
+    return false;
+  }
+
   /// Returns the last text of [#remember], also that of an earlier process; empty without one.
   String recall() throws IOException;
 

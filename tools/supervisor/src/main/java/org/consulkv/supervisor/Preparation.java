@@ -6,92 +6,138 @@ import java.nio.file.InvalidPathException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.consulkv.directory.AtomicDirectory;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.directory.AtomicDirectory.Generation;
 import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.Revision;
 import org.consulkv.rollout.Turn;
 import org.consulkv.rollout.TurnWatch;
 import org.consulkv.rollout.Waves;
 
-/// Takes one change up to the point where the program can get it: waits for the turn of the
-/// instance, writes the files aside, and validates them. Validation comes after the turn, so that
-/// even a value that harms the validating command reaches only one instance.
+/// The work that takes a [Change] up to the point where the program can get it: waiting for the
+/// turn of the instance, writing the files aside, and validating them. Validation comes after the
+/// turn, so that even a value that harms the validating command reaches only one instance.
 ///
-/// Threading: one thread at a time calls it. It must be virtual to be interrupted in a request.
+/// Threading: thread-safe, except that only the command's thread writes files.
 final class Preparation {
 
-  /// The end of a preparation.
+  /// The end of one piece of the work.
   sealed interface Outcome {}
 
-  /// The files can be activated.
-  record Ready(AtomicDirectory.Generation files, int wave) implements Outcome {}
+  /// The files can be written.
+  record Allowed(int wave) implements Outcome {}
 
-  /// The files cannot be written, or are invalid.
-  record Refused(String reason, int wave) implements Outcome {}
+  /// The files can be validated.
+  record Staged(Generation files, int wave) implements Outcome {}
+
+  /// The files can be activated.
+  record Ready(Generation files, int wave) implements Outcome {}
+
+  /// The version is bad, wherever it runs.
+  ///
+  /// @param reason is published
+  /// @param output is only for the instance's own log
+  record Refused(String reason, String output, int wave) implements Outcome {
+    String forLog() {
+      return output.isEmpty() ? reason : reason + ": " + output;
+    }
+  }
+
+  /// This machine cannot take the files at the moment.
+  record Faulted(String reason) implements Outcome {}
 
   /// The turn will not come.
-  record Stopped(Publication.Stop stop) implements Outcome {}
+  record Stopped(Publication.Stop stop, Peers peers) implements Outcome {}
 
   private final Configuration.Options options;
-  private final FileStore directory;
+  private final FileStore store;
   private final Transport client;
   private final String service;
   private final Output output;
 
   Preparation(
       Configuration.Options options,
-      FileStore directory,
+      FileStore store,
       Transport client,
       String service,
       Output output) {
     this.options = options;
-    this.directory = directory;
+    this.store = store;
     this.client = client;
     this.service = service;
     this.output = output;
   }
 
   /// @param own what the instance has published
-  /// @param keep files that may be needed again
-  Outcome inTurn(FolderWatch.Keys keys, Publication own, Set<AtomicDirectory.Generation> keep)
-      throws InterruptedException {
+  Outcome awaitTurn(FolderWatch.Keys keys, Publication own) throws InterruptedException {
     if (!options.takesTurns() || keys.isUrgent()) {
-      return now(keys, Waves.NONE, keep);
+      return new Allowed(Waves.NONE);
     }
-    var turn = new Turn(own, keys.revision(), options.bake());
+    var turn = new Turn(own, keys.revision(), keys.retry(), options.bake());
     Consumer<String> reasons =
         reason -> output.error("Configuration " + keys.revision().version() + " waits: " + reason);
     return switch (TurnWatch.await(turn, client, service, reasons)) {
-      case Turn.Go go -> now(keys, go.wave(), keep);
-      case Turn.Halt halt -> new Stopped(halt.stop());
+      case Turn.Go go -> new Allowed(go.wave());
+      case Turn.Halt halt -> new Stopped(halt.stop(), peers());
     };
   }
 
-  /// Writes and validates the files without waiting for anybody.
-  Outcome now(FolderWatch.Keys keys, int wave, Set<AtomicDirectory.Generation> keep)
-      throws InterruptedException {
-    AtomicDirectory.Generation files;
+  /// Returns none if they cannot be read; they keep publishing what they know.
+  Peers peers() {
     try {
-      files = directory.stage(keys.revision().version(), keys.files(), keep);
+      return Peers.read(client, service, options.prefix());
+    } catch (ClientError e) {
+      output.error("Cannot read what other instances have refused: " + e.text());
+      return Peers.NONE;
+    }
+  }
+
+  /// @param keep files that may be needed again
+  Outcome stage(FolderWatch.Keys keys, int wave, Set<Generation> keep) {
+    try {
+      return new Staged(store.stage(keys.revision().version(), keys.files(), keep), wave);
     } catch (CommandError e) {
-      return new Refused(e.text().replaceFirst("^Error! ", ""), wave);
+      return new Refused(e.text().replaceFirst("^Error! ", ""), "", wave);
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
-      return new Refused("the files cannot be written: " + e.getMessage(), wave);
+      return new Faulted("the files cannot be written: " + e.getMessage());
     }
-    Validator validation = options.validation();
+  }
+
+  Outcome validate(Staged staged) throws InterruptedException {
+    Validator validator = options.validation();
     try {
-      Optional<String> problem =
-          validation == null
-              ? Optional.empty()
-              : validation
-                  .check(files.path())
-                  .map(it -> it.reason() + (it.output().isEmpty() ? "" : ": " + it.output()));
-      return problem.isPresent() ? new Refused(problem.get(), wave) : new Ready(files, wave);
+      Optional<Validator.Rejection> rejection =
+          validator == null ? Optional.empty() : validator.check(staged.files().path());
+      if (!KeptFiles.exists(store, staged.files())) {
+        return new Faulted("the files were deleted while they were validated");
+      }
+      return rejection
+          .<Outcome>map(it -> new Refused(it.reason(), it.output(), staged.wave()))
+          .orElse(new Ready(staged.files(), staged.wave()));
     } catch (IOException e) {
-      return new Refused("-validate cannot be started: " + e.getMessage(), wave);
+      return new Faulted("-validate cannot be started: " + e.getMessage());
     }
+  }
+
+  /// Writes and validates the files without waiting for anybody.
+  Outcome now(FolderWatch.Keys keys, Set<Generation> keep) throws InterruptedException {
+    Outcome outcome = stage(keys, Waves.NONE, keep);
+    return outcome instanceof Staged staged ? validate(staged) : outcome;
+  }
+
+  /// Logs a refusal, and returns the publication with it.
+  Publication refuse(Publication own, Revision revision, Refused refused) {
+    say(revision, "is refused, and " + own.loaded().version() + " stays: " + refused.forLog());
+    return own.refusing(
+        new Publication.Refusal(revision, refused.wave(), Publication.shortened(refused.reason())));
+  }
+
+  void say(Revision revision, String text) {
+    output.error("Configuration " + revision.version() + " " + Quoting.printable(text));
   }
 }

@@ -37,7 +37,6 @@ public final class Restart {
   private long startNanos;
   private long checkedNanos;
   private boolean listens;
-  private boolean isRestarted;
   private boolean drains;
   private boolean hasPassed;
   private boolean hasLookedForLeftover;
@@ -70,7 +69,6 @@ public final class Restart {
   void started() {
     startNanos = clock.nanos();
     listens = false;
-    isRestarted = true;
   }
 
   /// Whether the program has opened its port since its start.
@@ -82,11 +80,6 @@ public final class Restart {
   /// Whether the time that the program has for its start is over.
   boolean isOverdue() {
     return clock.nanos() - startNanos > timing.grace().toNanos();
-  }
-
-  /// Whether the program was started again, and has not opened its port in time.
-  boolean hasFailed() {
-    return isRestarted && isOverdue() && !listens();
   }
 
   /// Whether [#finishWhenReady] has work left.

@@ -1,0 +1,427 @@
+package org.consulkv.supervisor;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.consulkv.folder.FolderWatch;
+import org.consulkv.process.Signal;
+import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.rollout.Publication;
+import org.consulkv.rollout.Revision;
+import org.consulkv.rollout.Waves;
+import org.consulkv.supervisor.Probation.Life;
+import org.consulkv.supervisor.Probation.Observed;
+import org.consulkv.supervisor.Probation.Standing;
+import org.jspecify.annotations.Nullable;
+
+/// Drives the [Change] that is on its way, and the [Probation] of the files that the program runs.
+///
+/// A change passes these steps, and a newer one replaces it up to the third:
+///
+/// 1. It waits for its turn, and its files are written aside and validated.
+/// 2. For a [Restart], the instance leaves discovery.
+/// 3. The instance publishes the new version. That comes before the program can fail of it, and
+///    nothing is loaded unless it succeeds: others must never take its failure for an older one.
+/// 4. The files are switched, and the program is signalled or restarted.
+///
+/// Threading: confined to the command's thread. Another one waits for the keys.
+final class Supervision {
+  private static final Duration BUSY_POLL = Duration.ofMillis(50);
+  private static final Duration CHECK_POLL = Duration.ofMillis(500);
+  private static final Duration IDLE_POLL = Duration.ofSeconds(1);
+  private static final Duration PEER_POLL = Duration.ofSeconds(5);
+
+  private final Configuration.Parts parts;
+  private final Preparation preparation;
+  private final ClientClock clock;
+  private final SupervisedProgram program;
+  private final KeptFiles files;
+  private final Restart restart;
+  private final Probation probation;
+  private final Change change;
+
+  /// Completes when there is something to look at. The loop replaces it before it looks.
+  private volatile CompletableFuture<Void> news = new CompletableFuture<>();
+
+  /// The keys that have not been looked at yet.
+  private final AtomicReference<FolderWatch.@Nullable Keys> arrived = new AtomicReference<>();
+
+  private Optional<FolderWatch.Keys> newest = Optional.empty();
+  private Probation.Phase phase;
+  private Publication publication;
+
+  /// What the agent has accepted; empty while that is unknown.
+  private Optional<Publication> published;
+
+  private long peersReadNanos;
+  private boolean hasReportedError;
+
+  Supervision(Configuration.Parts parts, FirstLoad.Result first, SupervisedProgram program) {
+    this.parts = parts;
+    this.program = program;
+    preparation = parts.preparation();
+    clock = parts.clock();
+    files = first.files();
+    publication = first.publication();
+    published = Optional.of(publication);
+    restart = new Restart(parts.registration(), parts.timing(), program, clock);
+    probation = new Probation(parts.options().bake(), parts.timing().grace());
+    change = new Change(preparation, files, clock, this::wake);
+    peersReadNanos = clock.nanos();
+    phase =
+        publication.isOnProbation()
+            ? new Probation.Starting(clock.nanos(), false)
+            : new Probation.Resuming(clock.nanos());
+    first.newest().ifPresent(arrived::set);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the action cannot fail
+  void run(CompletableFuture<Void> stopRequest) throws IOException, InterruptedException {
+    stopRequest.thenRun(this::wake);
+    wakeAtEnd();
+    Thread keys = clock.start("keys", this::followKeys);
+    try {
+      while (!program.isStopRequested() && step()) {
+        if (clock.await(news, poll())) {
+          news = new CompletableFuture<>();
+        }
+      }
+    } finally {
+      keys.interrupt();
+      change.drop();
+    }
+  }
+
+  private Duration poll() {
+    if (hasReportedError) {
+      return IDLE_POLL;
+    } else if (restart.isInProgress()) {
+      return BUSY_POLL;
+    }
+    return phase instanceof Probation.Settled ? IDLE_POLL : CHECK_POLL;
+  }
+
+  private void wake() {
+    news.complete(null);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the action cannot fail
+  private void wakeAtEnd() {
+    program.ended().thenRun(this::wake);
+  }
+
+  private void followKeys() {
+    try {
+      while (true) {
+        arrived.set(parts.watch().next());
+        wake();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // the supervision has ended
+    }
+  }
+
+  /// Returns false if the program has ended for good.
+  private boolean step() throws IOException, InterruptedException {
+    FolderWatch.Keys keys = arrived.getAndSet(null);
+    if (keys != null) {
+      take(keys);
+    }
+    String fault = "";
+    boolean lackedFiles = true;
+    try {
+      lackedFiles = files.repair();
+    } catch (IOException e) {
+      fault = "the files cannot be restored: " + e.getMessage();
+    }
+    if (!judge(lackedFiles)) {
+      return false;
+    }
+    Optional<ClientError> error = attempt(this::advanceChange);
+    record(fault.isEmpty() ? change.fault() : fault);
+    if (error.isEmpty()) {
+      error = attempt(this::report);
+    }
+    if (error.isPresent() && !hasReportedError) {
+      String text = error.get().text();
+      parts.output().error("A request for the change of configuration failed, will retry: " + text);
+    }
+    hasReportedError = error.isPresent();
+    return true;
+  }
+
+  /// Work that needs the agent.
+  private interface Requests {
+    void send() throws IOException, InterruptedException;
+  }
+
+  private static Optional<ClientError> attempt(Requests requests)
+      throws IOException, InterruptedException {
+    try {
+      requests.send();
+      return Optional.empty();
+    } catch (ClientError e) {
+      return Optional.of(e);
+    }
+  }
+
+  /// Starts to prepare keys, in place of any earlier ones.
+  private void take(FolderWatch.Keys keys) throws InterruptedException {
+    change.drop();
+    newest = Optional.of(keys);
+    Revision revision = keys.revision();
+    publication = publication.inCluster(keys.cluster()).retrying(keys.retry());
+    if (publication.loaded().version().equals(revision.version())) {
+      publication = publication.keeping(revision);
+      files.keep(revision);
+    } else if (!KeptFiles.isProven(publication, revision)
+        && publication.isRefused(revision.version(), keys.retry())) {
+      Publication.Refusal refusal = publication.refusal();
+      if (refusal == null || !refusal.revision().equals(revision)) {
+        String reason = "this version was refused before";
+        stop(revision, new Publication.Stop(revision.version(), revision.index(), reason, true));
+      }
+    } else {
+      publication = publication.stopping(null);
+      change.begin(keys, publication);
+    }
+  }
+
+  private void stop(Revision revision, Publication.Stop stop) {
+    preparation.say(revision, "is not loaded, because " + stop.reason());
+    publication = publication.stopping(stop);
+  }
+
+  /// Takes a step of the probation, and returns false if the program has ended for good.
+  ///
+  /// @param lackedFiles whether the program may have failed because its files were deleted
+  private boolean judge(boolean lackedFiles) throws IOException, InterruptedException {
+    Observed seen = observe(!(phase instanceof Probation.Settled) || publication.isHarmed());
+    if (seen.passes() && files.runsFallback()) {
+      publication = publication.recovering();
+    }
+    switch (probation.next(phase, seen, clock.nanos())) {
+      case Probation.Continue it -> phase = it.phase();
+      case Probation.Prove _ -> {
+        files.prove();
+        publication = publication.proving(publication.loaded());
+        phase = new Probation.Settled();
+      }
+      case Probation.RollBack it -> rollBack(it, seen, lackedFiles);
+      case Probation.StartAgain it -> {
+        preparation.say(publication.loaded(), "is started once more: " + it.reason());
+        recover(null);
+      }
+      case Probation.GiveUp _ -> {
+        program.stop(parts.timing().killAfter()); // the maintenance would hide it for good
+        throw new IOException("it does not listen with its former files either");
+      }
+      case Probation.End _ -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Observed observe(boolean needsChecks) {
+    if (program.ended().isDone()) {
+      return new Observed(
+          Life.EXITED,
+          program.exitStatus(),
+          new OwnChecks.Unknown(),
+          standing(),
+          change.isOnItsWay());
+    }
+    Life life = restart.listens() ? Life.LISTENING : Life.NOT_LISTENING;
+    OwnChecks checks = needsChecks ? readChecks() : new OwnChecks.Unknown();
+    return new Observed(life, 0, checks, standing(), change.isOnItsWay());
+  }
+
+  /// During a restart, they may still be about the former process.
+  private OwnChecks readChecks() {
+    try {
+      return restart.isInProgress() && !restart.isOverdue()
+          ? new OwnChecks.Unknown()
+          : OwnChecks.of(parts.registration().checks());
+    } catch (ClientError _) {
+      return new OwnChecks.Unknown(); // the heartbeats report an outage
+    }
+  }
+
+  private Standing standing() {
+    if (files.runsFallback()) {
+      return publication.isOnProbation() ? Standing.ONLY : Standing.PROVEN;
+    } else if (phase instanceof Probation.Starting it
+        && it.failedBefore()
+        && clock.since(peersReadNanos).compareTo(PEER_POLL) > 0) {
+      peersReadNanos = clock.nanos();
+      Publication informed = preparation.peers().adoptedBy(publication, retry());
+      if (informed.isRefused(publication.loaded().version(), retry())) {
+        return Standing.REFUSED_ELSEWHERE;
+      }
+    }
+    return Standing.NEW;
+  }
+
+  private Revision retry() {
+    return newest.map(FolderWatch.Keys::retry).orElse(Revision.NONE);
+  }
+
+  private void rollBack(Probation.RollBack verdict, Observed seen, boolean lackedFiles)
+      throws IOException, InterruptedException {
+    Revision failed = publication.loaded();
+    var refused = new Preparation.Refused(verdict.reason(), verdict.output(), publication.wave());
+    Revision proven = Objects.requireNonNullElse(publication.proven(), Revision.NONE);
+    Revision fallback =
+        KeptFiles.isProven(publication, files.fallback()) ? proven : files.fallback();
+    publication = publication.loading(fallback, Waves.NONE);
+    if (lackedFiles) {
+      preparation.say(failed, "is tried again, because its files were missing");
+    } else {
+      publication = preparation.refuse(publication, failed, refused);
+    }
+    record(publication.fault());
+    recover(seen.life() == Life.LISTENING ? parts.options().reload() : null);
+    if (newest.isPresent()) {
+      take(newest.get()); // a newer change needs a new turn
+    }
+  }
+
+  /// Gives the program its fallback. An outage does not hold that up.
+  ///
+  /// @param signal null for a restart
+  private void recover(@Nullable Signal signal) throws IOException, InterruptedException {
+    // The step repeats the publication, and reports its failure.
+    Optional<ClientError> _ =
+        attempt(() -> {
+          if (signal == null) {
+            restart.drain();
+          }
+          publish(publication);
+        });
+    if (signal == null) {
+      program.stop(parts.timing().killAfter());
+    }
+    files.fallBack();
+    hand(signal);
+    phase = new Probation.Recovering(clock.nanos(), signal != null);
+  }
+
+  /// Makes the program read its files.
+  private void hand(@Nullable Signal signal) throws IOException {
+    if (signal != null) {
+      program.send(signal);
+    } else if (!program.isStopRequested()) {
+      program.start();
+      restart.started();
+      wakeAtEnd();
+    }
+  }
+
+  private void advanceChange() throws IOException, InterruptedException {
+    Optional<Preparation.Outcome> outcome = change.advance(publication);
+    if (outcome.isEmpty()) {
+      return;
+    }
+    Revision revision = newest.orElseThrow().revision();
+    if (outcome.get() instanceof Preparation.Ready ready) {
+      load(revision, ready);
+      return;
+    } else if (outcome.get() instanceof Preparation.Refused refused) {
+      publication = preparation.refuse(publication, revision, refused);
+    } else if (outcome.get() instanceof Preparation.Stopped stopped) {
+      publication = stopped.peers().adoptedBy(publication, retry());
+      stop(revision, stopped.stop());
+    }
+    change.drop();
+  }
+
+  /// A program that is still starting is restarted too, because it may not handle the signal yet.
+  ///
+  /// @throws ClientError if the program has not got the change, which stays ready
+  private void load(Revision revision, Preparation.Ready ready)
+      throws IOException, InterruptedException {
+    Observed seen = observe(true);
+    if (!(probation.next(phase, seen, clock.nanos()) instanceof Probation.Continue)) {
+      wake(); // the verdict on the running files comes first
+      return;
+    }
+    boolean serves = seen.life() == Life.LISTENING;
+    Signal signal = serves ? parts.options().reload() : null;
+    if (signal == null) {
+      restart.drain();
+    }
+    Publication before = publication;
+    publish(before.loading(revision, ready.wave()));
+    if (signal == null && !drainAndStop(serves)) {
+      return;
+    }
+    try {
+      files.activate(new KeptFiles.Copy(ready.files(), revision));
+      if (KeptFiles.isProven(publication, revision)) {
+        publication = publication.proving(revision);
+      }
+      phase =
+          probation.afterLoading(phase, seen, files.runsFallback(), signal != null, clock.nanos());
+      change.drop();
+      preparation.say(
+          revision, signal == null ? "is loaded by a restart" : "is loaded by a signal");
+    } catch (IOException e) {
+      publication = before;
+      change.fail("the files cannot be switched: " + e);
+      files.showRunning();
+    }
+    hand(signal);
+  }
+
+  /// Returns false if a stop of the command was requested meanwhile.
+  private boolean drainAndStop(boolean hasCallers) throws InterruptedException {
+    long endNanos = clock.nanos() + (hasCallers ? parts.timing().drain().toNanos() : 0);
+    while (clock.nanos() - endNanos < 0 && !clock.await(program.ended(), BUSY_POLL)) {
+      if (program.isStopRequested()) {
+        return false;
+      }
+    }
+    program.stop(parts.timing().killAfter());
+    return !program.isStopRequested();
+  }
+
+  /// Keeps the publication for the next process, and adds a local fault to it.
+  private void record(String fault) {
+    String problem = fault;
+    try {
+      files.remember(publication);
+    } catch (IOException e) {
+      problem = fault.isEmpty() ? "its state cannot be written: " + e.getMessage() : fault;
+    }
+    if (!problem.isEmpty() && publication.fault().isEmpty()) {
+      parts.output().error("The directory of -config has a fault, will retry: " + problem);
+    }
+    publication = publication.faulting(problem);
+  }
+
+  private void report() {
+    if (!published.equals(Optional.of(publication))) {
+      publish(publication);
+    }
+    if (program.ended().isDone()) {
+      if (phase instanceof Probation.Resuming && !restart.isInProgress()) {
+        restart.drain(); // it waits for a change
+      }
+    } else {
+      restart.finishWhenReady();
+    }
+  }
+
+  /// Changes the publication only if the agent has accepted it.
+  private void publish(Publication newer) {
+    published = Optional.empty();
+    parts.registration().publish(newer.toNotes());
+    publication = newer;
+    published = Optional.of(newer);
+  }
+}
