@@ -117,7 +117,7 @@ final class GuardedRun {
     boolean isExplained =
         output.says("could not be undone")
             || output.says("may have been written")
-            || output.says("not undone, because it")
+            || output.says("it has replaced files that were refused")
             || !output.says("Written at");
     world.check(!stays || isExplained, "rule 5: the guard has failed, but %s stays", value);
   }
