@@ -31,7 +31,7 @@ final class Contract {
   private static final Duration LIST_AGE = Duration.ofSeconds(15);
 
   /// What an instance without files says if it cannot get those that its peers have proven.
-  private static final String LOADS_NEWEST = "newest";
+  private static final String LOADS_NEWEST = "is loaded although no instance has proven it";
 
   /// What is true of one instance.
   private static final class Truth {
