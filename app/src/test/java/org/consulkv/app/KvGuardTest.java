@@ -189,6 +189,8 @@ class KvGuardTest {
         mkdir source; echo -n "test -e $PWD/ready" >source/check
         job sync source app/
         touch ready; job sync source app/; cmp source/check files/check
+        job put app/check "test -e $PWD/later"; touch later; job put app/check "test -e $PWD/later"
+        grep -q later files/check
         kill $run; wait $run || :
         """;
     assertThat(run(true, KEYS + SERVICE, script))
@@ -201,6 +203,9 @@ class KvGuardTest {
             "status 1",
             "again on the canary",
             "1 of 1 have loaded",
+            "Success!",
+            "was undone",
+            "again on the canary",
             "Success!");
   }
 
