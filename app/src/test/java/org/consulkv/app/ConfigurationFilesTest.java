@@ -92,7 +92,7 @@ class ConfigurationFilesTest {
         await says two; await passes
 
         put "if (-f $PWD/down) { return 500 bad; } return 200 fragile;"; await says fragile; await proven
-        touch down; await says bad
+        chmod a+x .; touch down; await says bad
         fails() { admin health/state/critical | jq -e 'map(.Name) == ["HTTP"]' >/dev/null; }
         await fails
         put 'return 200 three;'; await says three; await passes; published '.Wave == 0'

@@ -115,7 +115,7 @@ public final class ServicesRun extends OneAgentCommand {
 
         With -config, PROGRAM starts with the keys as files. Instances load a change
         in waves: one, then a quarter, then the rest. If -validate rejects it, or
-        PROGRAM exits within -bake, the former files stay and later waves stop.
+        PROGRAM fails within -bake, the proven files return and waves stop.
 
         If PROGRAM fails by itself, the instance stays critical and shows the exit
         status. The exit status is that of PROGRAM; it is 127 if PROGRAM cannot be
