@@ -42,7 +42,7 @@ class ConfigurationFilesTest {
         """
         $RUN -- true 2>run.log & status $! 1; grep -q 'no keys' run.log
         put 'return 200 one;'
-        $RUN -reload=HUP -validate-timeout=2s \\
+        $RUN -reload=HUP -bake=1s -validate-timeout=2s \\
           -validate="if [ -e {}/hang ]; then tail -f /dev/null; fi; $NGINX -t -c {}/nginx.conf" \\
           -- $NGINX -c files/nginx.conf 2>run.log & run=$!
         await passes; says one; pid=$(cat nginx.pid)
@@ -50,7 +50,7 @@ class ConfigurationFilesTest {
         changed() { admin health/checks/web | jq '.[] | select(.Name == "Process").ModifyIndex'; }
         before=$(changed)
 
-        put 'return 200 two;'; await says two; await published '.Wave == 1'
+        put 'return 200 two;'; await says two; await published '.Wave == 1'; await proven
         put 'nonsense;'; await published '.Refused.Reason == "-validate exited with 1"'
         grep -q 'unknown directive' run.log
         put 'return 200 two;'; admin kv/config/web/hang -X PUT -d x -o /dev/null

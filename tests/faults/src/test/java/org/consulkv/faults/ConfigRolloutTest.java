@@ -93,6 +93,10 @@ class ConfigRolloutTest {
       server.client().put("/v1/kv/config/web/value", "first").reply();
       startInstances(cluster, signals);
       awaitAllRun(server, "first");
+      Await.until(
+          TimeLimits.HANG,
+          () -> count(server, CHECKS, "Proven[^}]*[0-9a-f]{12}") == INSTANCES,
+          () -> "all have proven their files: " + output());
 
       long entriesBefore = lastLogIndex(server);
       int timesCritical = count(server, CHECKS, "\"critical\"");
