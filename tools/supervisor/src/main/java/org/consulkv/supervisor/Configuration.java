@@ -74,7 +74,7 @@ public final class Configuration implements AutoCloseable {
     } catch (IOException e) {
       throw cannotKeep(e);
     }
-    var clock = new VirtualThreadClock(client.clock());
+    var clock = new VirtualThreadClock();
     return load(options, timing, registration, client, clock, files, output);
   }
 
@@ -103,7 +103,7 @@ public final class Configuration implements AutoCloseable {
         new FolderWatch(client, options.prefix(), new Exclusions(false, List.of()), output::error);
     var preparation = new Preparation(options, files, client, registration.name(), output);
     var parts = new Parts(options, timing, registration, files, watch, preparation, clock, output);
-    String process = Long.toHexString((long) (clock.random() * Long.MAX_VALUE));
+    String process = clock.newId();
     Publication blank =
         Publication.of(options.prefix(), process, options.takesTurns(), Revision.NONE, Waves.NONE);
     try {

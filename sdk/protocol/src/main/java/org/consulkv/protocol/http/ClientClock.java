@@ -18,6 +18,9 @@ public interface ClientClock {
   /// From 0 to below 1.
   double random();
 
+  /// A text that no other call returns, in any process.
+  String newId();
+
   /// Waits until an event has completed in any way, and returns false if the time ends first.
   boolean await(CompletableFuture<?> event, Duration limit) throws InterruptedException;
 

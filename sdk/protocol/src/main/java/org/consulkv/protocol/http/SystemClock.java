@@ -2,6 +2,7 @@ package org.consulkv.protocol.http;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -28,6 +29,11 @@ public class SystemClock implements ClientClock {
   @Override
   public double random() {
     return ThreadLocalRandom.current().nextDouble();
+  }
+
+  @Override
+  public String newId() {
+    return UUID.randomUUID().toString();
   }
 
   @Override

@@ -28,6 +28,11 @@ public record SimulatedClock(SimulatedProcess process) implements ClientClock {
   }
 
   @Override
+  public String newId() {
+    return Long.toHexString(process.random().below(STEPS));
+  }
+
+  @Override
   public boolean await(CompletableFuture<?> event, Duration limit) throws InterruptedException {
     var ended = new CompletableFuture<Boolean>();
     AsyncErrors.whenDone(event, (_, _) -> ended.complete(true));
