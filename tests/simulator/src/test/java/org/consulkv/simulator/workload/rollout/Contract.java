@@ -44,6 +44,9 @@ final class Contract {
     /// Whether it has run good files for longer than the bake time, and has published that.
     boolean hasProven;
 
+    /// False while it has had only bad files, and so none to return to.
+    boolean hasRunGoodFiles;
+
     long loadedNanos;
 
     /// When it was last out of discovery for another reason than a version.
@@ -112,6 +115,14 @@ final class Contract {
   /// Whether the rules cover this version's fault.
   boolean isHarmful(Settings settings) {
     return settings.isBad() && !unseen.contains(settings.version());
+  }
+
+  /// Whether rule 1 requires the instance to leave what it runs.
+  boolean mustHeal(String id) {
+    Truth truth = truth(id);
+    return truth.runs != null
+        && isHarmful(truth.runs)
+        && (truth.hasRunGoodFiles || !truth.isExcepted);
   }
 
   private Truth truth(String id) {
@@ -222,6 +233,7 @@ final class Contract {
           servesNobody || takesNewest(truth) || (truth.isExcepted && !truth.hasProven);
     } else {
       truth.isExcepted = false;
+      truth.hasRunGoodFiles = true;
       if (truth.runs != null && truth.runs.isBad()) {
         world.reached(Rollouts.Situation.INSTANCE_HEALED);
       }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.rollout.Instance;
+import org.consulkv.simulator.cluster.ClusterSettings;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.Callers;
@@ -31,6 +32,12 @@ public final class Rollouts implements Workload {
     GUARD_SUCCEEDED,
     GUARD_UNDID,
     MAINTENANCE_KEPT
+  }
+
+  /// Two of three seeds have the history, from which a new instance gets proven files.
+  @Override
+  public ClusterSettings adjust(ClusterSettings chosen) {
+    return chosen.clients() > 1 ? chosen.withConfig("kv_history { enabled = true }") : chosen;
   }
 
   @Override
@@ -91,7 +98,7 @@ public final class Rollouts implements Workload {
     awaitAll(
         operator,
         "rule 1, that all heal",
-        it -> !it.isRunning() || judge.runs(it.id()).filter(judge::isHarmful).isEmpty());
+        it -> !judge.mustHeal(it.id()));
 
     String repair = write(operator, Effect.GOOD, 1001);
     awaitAll(
