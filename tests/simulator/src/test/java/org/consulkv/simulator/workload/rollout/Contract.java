@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
@@ -77,6 +78,9 @@ final class Contract {
   /// The number of passing instances at the time of each commit.
   private final TreeMap<Long, Long> passing = new TreeMap<>();
 
+  /// The instances that have validated each value.
+  private final Map<String, Set<String>> triers = new HashMap<>();
+
   private Catalog catalog = Catalog.EMPTY;
   private int valueChanges;
   private long leastPassing;
@@ -123,6 +127,10 @@ final class Contract {
     return truth.runs != null
         && isHarmful(truth.runs)
         && (truth.hasRunGoodFiles || !truth.isExcepted);
+  }
+
+  Set<String> triers(String value) {
+    return triers.getOrDefault(value, Set.of());
   }
 
   private Truth truth(String id) {
@@ -201,6 +209,7 @@ final class Contract {
   /// Rule 3, when an instance validates a version.
   void tried(String id, Settings settings) {
     world.trace().add(id, "TRIES " + settings);
+    triers.computeIfAbsent(settings.value(), _ -> new TreeSet<>()).add(id);
     Long since = refusedNanos.get(settings.version());
     boolean isKnown =
         since != null

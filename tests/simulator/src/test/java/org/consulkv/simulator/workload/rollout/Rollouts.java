@@ -95,10 +95,7 @@ public final class Rollouts implements Workload {
   @Override
   public void judge(Caller operator) {
     Contract judge = Objects.requireNonNull(contract);
-    awaitAll(
-        operator,
-        "rule 1, that all heal",
-        it -> !judge.mustHeal(it.id()));
+    awaitAll(operator, "rule 1, that all heal", it -> !judge.mustHeal(it.id()));
 
     String repair = write(operator, Effect.GOOD, 1001);
     awaitAll(
@@ -139,7 +136,7 @@ public final class Rollouts implements Workload {
     String good = judge.catalog().value(Settings.FILE);
     long index = judge.catalog().index();
     Effect bad = operator.random().pick(List.of(Effect.INVALID, Effect.EXITS, Effect.FAILS_CHECK));
-    String _ = write(operator, bad, 1003);
+    String value = write(operator, bad, 1003);
     operator.await(
         "rule 1, that a refusal is published",
         Duration.ofMinutes(1),
@@ -147,6 +144,12 @@ public final class Rollouts implements Workload {
             Optional.of("there is none")
                 .filter(_ -> judge.catalog().refusals().noneMatch(it -> it.index() > index)));
     operator.sleep(Reader.BAKE.multipliedBy(2));
+    operator
+        .world()
+        .check(
+            judge.triers(value).size() == 1,
+            "rule 3: %s have tried a bad version",
+            judge.triers(value));
     awaitAll(operator, "rule 1, that the proven files return", it -> hasProven(it, good));
   }
 
