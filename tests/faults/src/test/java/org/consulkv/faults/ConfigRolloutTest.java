@@ -105,7 +105,8 @@ class ConfigRolloutTest {
       if (signals) {
         long entries = lastLogIndex(server) - entriesBefore;
         System.out.println("Log entries for one change: " + entries);
-        assertThat(entries).isLessThanOrEqualTo(1 + 2 * INSTANCES);
+        // Each instance publishes that it has loaded the version, and that it has proven it.
+        assertThat(entries).isLessThanOrEqualTo(1 + 3 * INSTANCES);
         assertThat(count(server, CHECKS, "\"critical\"")).isEqualTo(timesCritical);
         assertThat(body(server, CHECKS)).contains("\"Changes\"").doesNotContain("Presence lost");
       }
