@@ -209,6 +209,23 @@ class KvGuardTest {
             "Success!");
   }
 
+  @Test
+  void failsToRepeatADeletionThatWasRefused() throws Exception {
+    String script =
+        """
+        refused() { api health/service/job | grep -q Refused; }
+        put app/needed 1; put app/other 1
+        consul services run -token=root -name=job -config=app/:files -validate='test -e {}/needed' \
+          -reload=CONT -bake=1s -drain=0s -- sleep 600 2>run.log & run=$!
+        await consul health -token=root job >/dev/null
+        consul kv delete app/needed; await refused
+        consul kv delete -token=root -guard=job -bake=1s app/needed || echo "status $?"
+        kill $run; wait $run || :
+        """;
+    assertThat(run(true, KEYS + SERVICE, script))
+        .containsSubsequence("has refused the change", "Nothing was undone", "status 1");
+  }
+
   private String run(boolean hasHistory, String rules, String script) throws Exception {
     try (var secured = new SecuredServer(true, "kv_history { enabled = " + hasHistory + " }")) {
       Await.until(() ->

@@ -74,7 +74,7 @@ public final class Guard {
   /// @throws ClientError if a request has failed, and nothing was written
   public long run(CompletableFuture<?> interrupted) {
     var _ = interrupted.whenComplete((_, _) -> interrupt.complete(null));
-    var services = new GuardedServices(client, options, keys, interrupt, output);
+    var services = new GuardedServices(client, options, watchedKeys(), interrupt, output);
     Stored before = write.read(client);
     if (write instanceof GuardedWrite.OfKey single && single.isOutdated(before)) {
       throw new CommandError(
@@ -101,6 +101,11 @@ public final class Guard {
       judge(services, before, index, manual);
       return index;
     }
+  }
+
+  /// A deletion that is repeated finds no key, but the readers may not run the first one yet.
+  private List<String> watchedKeys() {
+    return keys.isEmpty() && !write.path().isEmpty() ? List.of(write.path()) : List.copyOf(keys);
   }
 
   /// Keys that have their values already may be left from a run that was killed or has failed.
