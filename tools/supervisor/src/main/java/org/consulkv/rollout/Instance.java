@@ -1,6 +1,7 @@
 package org.consulkv.rollout;
 
 import java.util.List;
+import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.process.NodeNames;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param problem the name and output of the check that decides the state; empty if it passes
 /// @param publication null if it does not publish its configuration
 /// @param isRestarting whether it is out of discovery for a change, and will come back
+/// @param lacksVerdict whether it fails only by checks that are in their grace period, or have no
+///   output, as before their first result
 public record Instance(
     String node,
     String id,
@@ -20,7 +23,8 @@ public record Instance(
     State state,
     String problem,
     @Nullable Publication publication,
-    boolean isRestarting) {
+    boolean isRestarting,
+    boolean lacksVerdict) {
 
   /// An instance that does not restart for a change.
   public Instance(
@@ -31,6 +35,18 @@ public record Instance(
       String problem,
       @Nullable Publication publication) {
     this(node, id, createIndex, state, problem, publication, false);
+  }
+
+  /// An instance whose checks have a verdict.
+  public Instance(
+      String node,
+      String id,
+      long createIndex,
+      State state,
+      String problem,
+      @Nullable Publication publication,
+      boolean isRestarting) {
+    this(node, id, createIndex, state, problem, publication, isRestarting, false);
   }
 
   /// Of the states of an instance's checks, the last in this list is the state of the instance.
@@ -64,11 +80,13 @@ public record Instance(
     State state = State.PASSING;
     String problem = "";
     Publication publication = null;
+    boolean hasVerdict = false;
     for (JsonObject check : checks) {
       if (check.text("CheckID").equals(Publication.checkId(id))) {
         publication = Publication.parse(check.text("Notes")).orElse(null);
       }
       State own = state(check, id, restarts);
+      hasVerdict |= own == State.FAILING && isVerdict(check.text("Output"));
       if (PRECEDENCE.indexOf(own) > PRECEDENCE.indexOf(state)) {
         state = own;
         String output = check.text("Output").isBlank() ? check.text("Notes") : check.text("Output");
@@ -83,7 +101,16 @@ public record Instance(
         state,
         problem,
         publication,
-        restarts && state == State.STARTING);
+        restarts && state == State.STARTING,
+        state == State.FAILING && !hasVerdict);
+  }
+
+  private static boolean isVerdict(String output) {
+    return !output.isEmpty() && !GraceOutput.matches(output);
+  }
+
+  Instance asStarting() {
+    return new Instance(node, id, createIndex, State.STARTING, problem, publication);
   }
 
   /// Whether a check is the maintenance mode of a restart for a change.

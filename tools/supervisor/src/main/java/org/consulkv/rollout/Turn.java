@@ -92,7 +92,7 @@ public final class Turn {
 
   /// @param instances all of the service, read after the change was
   public Decision observe(List<Instance> instances, long nowNanos) {
-    List<Peer> peers = peers(instances);
+    List<Peer> peers = peers(instances, nowNanos);
     Peer self = first(peers, it -> it.published().process().equals(own.process())).orElse(null);
     if (self == null) {
       return new Wait(
@@ -121,7 +121,7 @@ public final class Turn {
         .orElseGet(() -> takePlace(self, others, proofs, nowNanos));
   }
 
-  private List<Peer> peers(List<Instance> instances) {
+  private List<Peer> peers(List<Instance> instances, long nowNanos) {
     List<Peer> peers = new ArrayList<>();
     for (Instance instance : instances) {
       Publication published = instance.publication();
@@ -129,8 +129,27 @@ public final class Turn {
         peers.add(new Peer(instance, published.inCluster(own.cluster())));
       }
     }
+    List<Peer> listed = List.copyOf(peers);
+    peers.replaceAll(it ->
+        isResuming(it, listed, nowNanos)
+            ? new Peer(it.instance().asStarting(), it.published())
+            : it);
     peers.sort(ORDER);
     return peers;
+  }
+
+  /// A new process is critical until its probes pass. With files that any instance has proven, that
+  /// is no reason to skip the queue. This has a limit, because an agent may discard the output of a
+  /// real failure.
+  private boolean isResuming(Peer peer, List<Peer> peers, long nowNanos) {
+    return peer.instance().lacksVerdict()
+        && peer.judgesItself()
+        && !peer.hasLoadedInWave()
+        && !peer.runs(change)
+        && peers.stream()
+            .map(it -> it.published().proven())
+            .anyMatch(it -> it != null && peer.runs(it))
+        && (wave == Waves.NONE || timesOutOfPatience(nowNanos) == 0);
   }
 
   private Optional<Halt> refusal(List<Peer> peers) {

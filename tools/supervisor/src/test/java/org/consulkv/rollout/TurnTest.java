@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.ports.GraceOutput;
+import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance.State;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +82,23 @@ class TurnTest {
   }
 
   @Test
+  void aProcessWhoseProbeHasNoVerdictYetWaitsForItsTurn() {
+    Instance canary = instance(1, State.STARTING, proven(1).loading(CHANGE, Waves.CANARY));
+    for (String output : List.of("", GraceOutput.of("connection refused"))) {
+      var turn = new Turn(proven(2), CHANGE, BAKE);
+      List<Instance> list = List.of(canary, withCriticalProbe(proven(2), output));
+      Instance newcomer = withCriticalProbe(old(2).proving(Revision.NONE), output);
+
+      assertThat(turn.observe(List.of(canary, newcomer), 0)).isInstanceOf(Turn.Wait.class);
+      assertThat(turn.observe(list, 0)).isInstanceOf(Turn.Wait.class);
+      assertThat(turn.observe(list, Turn.PATIENCE.plus(BAKE).toNanos()))
+          .isEqualTo(new Turn.Go(Waves.NONE));
+    }
+    assertThat(second.observe(List.of(canary, withCriticalProbe(proven(2), "500")), 0))
+        .isEqualTo(new Turn.Go(Waves.NONE));
+  }
+
+  @Test
   void aFailureAfterTheRecoveryHoldsNobodyUp() {
     assertThat(second.observe(list(State.FAILING, harmed(1)), 0)).isInstanceOf(Turn.Wait.class);
     assertThat(second.observe(list(State.FAILING, harmed(1).recovering()), 0))
@@ -111,6 +130,25 @@ class TurnTest {
 
   private static Instance instance(int number, State state, Publication published) {
     return new Instance("node", "web" + number, number, state, "", published);
+  }
+
+  private static Instance withCriticalProbe(Publication published, String output) {
+    JsonObject probe =
+        new JsonObject()
+            .put("CheckID", "service:web2:2")
+            .put("ServiceID", "web2")
+            .put("Status", "critical")
+            .put("Output", output);
+    JsonObject configuration =
+        new JsonObject()
+            .put("CheckID", Publication.checkId("web2"))
+            .put("Status", "passing")
+            .put("Notes", published.toNotes());
+    return Instance.of(
+        new JsonObject()
+            .put("Node", new JsonObject().put("Node", "node"))
+            .put("Service", new JsonObject().put("ID", "web2").put("CreateIndex", 2L))
+            .put("Checks", List.of(probe, configuration)));
   }
 
   private static Publication harmed(int process) {
