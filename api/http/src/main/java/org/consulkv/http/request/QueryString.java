@@ -154,6 +154,9 @@ public final class QueryString {
   }
 
   public List<String> all(String name) {
+    if (!has(name)) {
+      return List.of();
+    }
     List<String> values = new ArrayList<>();
     for (int i = 0; i < length; i += 2) {
       if (pairs[i].equals(name)) {
