@@ -90,6 +90,7 @@ class PowerCutTest {
             })) {
       Node away = cluster.nodes().getFirst();
       Node present = cluster.nodes().getLast();
+      awaitOwnState(away);
       away.kill();
       List<Path> before = away.files(SNAPSHOT);
       WriteAvailability.untilAllTakeWrites(cluster.others(away));
@@ -100,6 +101,7 @@ class PowerCutTest {
           TimeLimits.HANG,
           () -> !before.containsAll(away.files(SNAPSHOT)),
           () -> "a snapshot arrives" + cluster.tails());
+      awaitOwnState(away);
       put(present, "after", "the snapshot");
       Await.until(
           TimeLimits.HANG,
@@ -142,6 +144,16 @@ class PowerCutTest {
             node.client().put("/v1/kv/" + key, value) instanceof Answer.Reply reply
                 && reply.body().equals("true"),
         () -> key + " is written" + node.tail());
+  }
+
+  /// Until a server has the state, it forwards stale reads, and their answers say nothing about it.
+  private static void awaitOwnState(Node server) {
+    Await.until(
+        TimeLimits.HANG,
+        () ->
+            server.client().get("/v1/agent/ready") instanceof Answer.Reply reply
+                && reply.status() == 200,
+        () -> "it is ready" + server.tail());
   }
 
   private static boolean reads(Node node, String key, String value) {
