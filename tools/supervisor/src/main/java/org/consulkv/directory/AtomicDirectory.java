@@ -318,7 +318,7 @@ public final class AtomicDirectory implements AutoCloseable {
   private void discard(Path tree, Step replacement) throws IOException {
     Path trash = root.resolve(TRASH);
     FileTrees.delete(trash);
-    Path _ = Files.move(tree, trash, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.moveDirectory(tree, trash);
     try {
       replacement.run();
     } catch (IOException e) {
