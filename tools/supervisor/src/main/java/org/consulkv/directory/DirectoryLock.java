@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Keeps other processes out of a directory, for as long as nobody deletes the file of the lock.
+/// Keeps other processes out of a directory, for as long as the file of the lock exists.
 record DirectoryLock(Path file, FileChannel channel, Object inode) implements AutoCloseable {
 
   /// @throws IOException also if another process has the lock

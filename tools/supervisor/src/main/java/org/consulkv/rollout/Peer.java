@@ -37,7 +37,7 @@ record Peer(Instance instance, Publication published) {
     return !published.fault().isEmpty();
   }
 
-  /// Whether it is the canary only if nobody else can be.
+  /// Whether it is the canary only if no other instance can be.
   boolean standsAside() {
     return hasFault() || is(State.MAINTENANCE);
   }

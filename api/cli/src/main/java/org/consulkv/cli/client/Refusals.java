@@ -15,7 +15,7 @@ import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.retry.Retries.Alternative;
 import org.consulkv.protocol.retry.Retries.Next;
 
-/// Waits out the refusals of a command's requests as [Retries.Call] decides, and tells the user.
+/// Waits out the refusals of a command's requests as [Retries.Call] decides, and prints a note.
 ///
 /// Threading: thread-safe.
 final class Refusals {

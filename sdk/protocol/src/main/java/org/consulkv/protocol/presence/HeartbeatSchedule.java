@@ -7,7 +7,7 @@ import java.time.Duration;
 /// @param beatNanos the time of the next heartbeat
 /// @param openNanos no presence request is opened before this time
 record HeartbeatSchedule(Duration interval, long beatNanos, long openNanos) {
-  /// The silence of a presence request wakes nobody.
+  /// The silence of a presence request wakes no thread.
   private static final Duration MAX_PAUSE = PresenceRequest.SILENCE.dividedBy(3);
 
   boolean isBeatDue(long nowNanos) {

@@ -56,7 +56,7 @@ final class Contract {
     /// Whether rule 2 does not count it for what it runs.
     boolean isExcepted;
 
-    /// The versions that it has published as refused, and that nobody has retried.
+    /// The versions that it has published as refused, and that were not retried.
     final Set<String> refused = new HashSet<>();
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import org.consulkv.process.Output;
 import org.consulkv.simulator.machine.SimulatedProcess;
 
-/// What a command has told its user. It also goes to the trace.
+/// What a command has printed. It also goes to the trace.
 ///
 /// Threading: confined to the simulation's thread.
 final class Transcript implements Output {
