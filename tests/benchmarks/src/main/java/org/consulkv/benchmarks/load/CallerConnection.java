@@ -12,6 +12,7 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import org.jspecify.annotations.Nullable;
 
 /// A socket of a caller of an [OpenLoop], with at most one request in flight. No method blocks.
 ///
@@ -67,6 +68,10 @@ abstract class CallerConnection {
       write(request);
     }
 
+    final boolean isConnected() throws IOException {
+      return channel.finishConnect();
+    }
+
     /// Writes after what is still unsent, and keeps a copy of what the socket does not take.
     final void write(ByteBuffer bytes) throws IOException {
       if (!unsent.hasRemaining() && channel.finishConnect()) {
@@ -103,16 +108,19 @@ abstract class CallerConnection {
     }
   }
 
-  /// HTTP/1.1 over TLS.
+  /// HTTP/1.1 over TLS. As in real clients, the handshake starts when the connection is
+  /// established, so a connection that the server never accepts costs no key share.
   static final class Https extends Http {
-    private final TlsStream tls;
+    private final SslContext context;
+    private @Nullable TlsStream tls;
+    private ByteBuffer firstRequest = TlsStream.NOTHING;
     private int status;
 
     private Https(
         SslContext context, Selector selector, InetSocketAddress source, InetSocketAddress target)
         throws IOException {
       super(selector, source, target);
-      tls = new TlsStream(context, this::write);
+      this.context = context;
     }
 
     static Opener opener(SslContext context) {
@@ -121,19 +129,37 @@ abstract class CallerConnection {
 
     @Override
     void send(ByteBuffer request) throws IOException {
-      tls.send(request);
+      if (isConnected()) {
+        tls().send(request);
+      } else {
+        firstRequest = TlsStream.join(TlsStream.NOTHING, request);
+        key.interestOps(SelectionKey.OP_CONNECT);
+      }
+    }
+
+    private TlsStream tls() {
+      if (tls == null) {
+        tls = new TlsStream(context, this::write);
+      }
+      return tls;
     }
 
     @Override
     int received(ByteBuffer records) throws IOException {
+      if (tls == null) {
+        key.interestOps(SelectionKey.OP_READ);
+        tls().send(firstRequest);
+      }
       status = PENDING;
-      tls.receive(records, bytes -> status = super.received(bytes));
+      tls().receive(records, bytes -> status = super.received(bytes));
       return status;
     }
 
     @Override
     void close() throws IOException {
-      tls.close();
+      if (tls != null) {
+        tls.close();
+      }
       super.close();
     }
   }
