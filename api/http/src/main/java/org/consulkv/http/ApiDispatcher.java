@@ -112,6 +112,11 @@ public final class ApiDispatcher implements RequestHandlers {
   }
 
   @Override
+  public void handshakeTimedOut() {
+    RequestIntake.countUnreadRequest(api);
+  }
+
+  @Override
   public void finished(Exchange exchange, String method, String target, int status) {
     accessLog.finish(exchange, method, target, status);
   }

@@ -74,7 +74,17 @@ final class RequestIntake {
     if (request.isWrite()) {
       return router.leads() ? api.gateway().admission().writes() : router.forwarding().writes();
     }
-    return api.isServer() ? api.gateway().admission().reads() : router.forwarding().reads();
+    return readsOf(api);
+  }
+
+  private static AdmissionQueue readsOf(Api api) {
+    return api.isServer() ? api.gateway().admission().reads() : api.router().forwarding().reads();
+  }
+
+  /// Counts a request whose client has given up before it could send it. Its kind is unknown, so it
+  /// counts as a read. Without this, an agent that is late for every handshake would look idle.
+  public static void countUnreadRequest(Api api) {
+    var _ = readsOf(api).dropOnArrival();
   }
 
   private static boolean isOrdinaryHere(ApiRequest request) {

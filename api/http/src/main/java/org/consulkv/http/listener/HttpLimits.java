@@ -103,6 +103,18 @@ public final class HttpLimits {
   /// clients get an answer in time, and keep their connections.
   static final int OVERLOAD_BACKLOG = 32;
 
+  /// The same with TLS, for each event loop. A handshake costs as much as several refusals, and its
+  /// client waits for two more rounds of the loop.
+  static final int OVERLOAD_TLS_BACKLOG = 4;
+
+  /// Under [Congestion], accepting pauses so many times as long as the first replies of TLS
+  /// handshakes have taken. These are only a part of what new connections cost.
+  static final int PAUSE_PER_HANDSHAKE_TIME = 8;
+
+  /// The longest such pause, for which the connections in the backlog wait. It is below
+  /// [Congestion#LATE], so it is no evidence of congestion.
+  static final Duration MAX_ACCEPT_PAUSE = Duration.ofMillis(200);
+
   /// Connections that are accepted in one round of an event loop. It is more than one address may
   /// open by default, so that no client waits many rounds of a busy loop behind them.
   static final int ACCEPTS = 256;

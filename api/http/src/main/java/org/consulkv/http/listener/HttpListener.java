@@ -5,13 +5,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DuplexChannel;
@@ -20,7 +17,6 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -179,7 +175,7 @@ public final class HttpListener implements AutoCloseable {
     if (lasts && !stopping) {
       loops.forEach(loop -> probe(loop, evidence));
     }
-    setCongested(lasts && evidence.isPresent());
+    setCongestion(lasts && evidence.isPresent() ? evidence : null);
   }
 
   /// Each loop has one probe at a time. A scheduled task waits for a round, like a request.
@@ -197,28 +193,17 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
-  private void setCongested(boolean isCongested) {
-    if (hasShortBacklog.getAndSet(isCongested) == isCongested) {
+  /// @param evidence null unless the listener is congested
+  private void setCongestion(@Nullable Congestion evidence) {
+    if (hasShortBacklog.getAndSet(evidence != null) == (evidence != null)) {
       return;
     }
-    int backlog = isCongested ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.BACKLOG;
-    int accepts = isCongested ? HttpLimits.OVERLOAD_BACKLOG : HttpLimits.ACCEPTS;
     for (Channel listening : bound) {
-      if (listening.isActive()) { // on its loop, so that the descriptor is not closed meanwhile
-        listening.eventLoop().execute(() -> setBacklog(listening, backlog, accepts));
+      AcceptLimiter limiter = listening.pipeline().get(AcceptLimiter.class);
+      if (limiter != null && listening.isActive()) {
+        // On its loop, so that the descriptor is not closed meanwhile.
+        listening.eventLoop().execute(() -> limiter.limit(listening, evidence));
       }
-    }
-  }
-
-  private static void setBacklog(Channel listening, int backlog, int accepts) {
-    listening
-        .config()
-        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
-        .maxMessagesPerRead(accepts);
-    try {
-      SocketTransport.setBacklog(listening, backlog);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot change the backlog of " + listening.localAddress(), e);
     }
   }
 
@@ -242,15 +227,16 @@ public final class HttpListener implements AutoCloseable {
       boolean secure)
       throws IOException {
     boolean tcp = listenAddress instanceof ListenAddress.Tcp;
+    var limiter = new AcceptLimiter(secure, config.loops(), application::handshakeTimedOut);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops)
             .channel(type)
             .option(ChannelOption.SO_BACKLOG, HttpLimits.BACKLOG)
             .option(ChannelOption.RECVBUF_ALLOCATOR, SocketTransport.accepting(HttpLimits.ACCEPTS))
-            .handler(new AcceptCounter())
+            .handler(limiter)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childHandler(new ConnectionInitializer(secure));
+            .childHandler(new ConnectionInitializer(secure, limiter));
     if (tcp) {
       bootstrap
           .option(ChannelOption.SO_REUSEADDR, true)
@@ -270,35 +256,14 @@ public final class HttpListener implements AutoCloseable {
     return String.valueOf(cause.getMessage());
   }
 
-  /// Notices that one round of the loop has accepted the whole short backlog.
-  ///
-  /// Threading: the event loop of the listening socket.
-  private final class AcceptCounter extends ChannelInboundHandlerAdapter {
-    private int accepted;
-
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object connection) {
-      accepted++;
-      context.fireChannelRead(connection);
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-      Congestion evidence = congestion;
-      if (evidence != null && isCongested() && accepted >= HttpLimits.OVERLOAD_BACKLOG) {
-        evidence.overflowed();
-      }
-      accepted = 0;
-      context.fireChannelReadComplete();
-    }
-  }
-
   /// Sets up a new connection, or refuses it.
   private final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final boolean secure;
+    private final AcceptLimiter limiter;
 
-    ConnectionInitializer(boolean secure) {
+    ConnectionInitializer(boolean secure, AcceptLimiter limiter) {
       this.secure = secure;
+      this.limiter = limiter;
     }
 
     @Override
@@ -337,7 +302,7 @@ public final class HttpListener implements AutoCloseable {
                 HandshakeFailures.HTTPS.log(peer, done.cause());
               }
             });
-        channel.pipeline().addLast(new PlainHttpDetector(), handler);
+        channel.pipeline().addLast(new PlainHttpDetector(), new HandshakeStart(limiter), handler);
         if (context.verifiesClients()) {
           channel
               .pipeline()

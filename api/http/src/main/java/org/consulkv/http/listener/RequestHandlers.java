@@ -16,6 +16,10 @@ public interface RequestHandlers {
     return open(head, channel.remoteAddress());
   }
 
+  /// Called if a client has given up while it waited for this agent to start its TLS handshake. It
+  /// stands for a request that was never read. Called on an event loop: must not block.
+  default void handshakeTimedOut() {}
+
   /// Called at least once after each request, also after one that no handler has seen.
   ///
   /// @param status of the response, or [Exchange#CANCELLED]
