@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
 
@@ -21,34 +22,47 @@ import org.jspecify.annotations.Nullable;
 /// With TLS, that is not enough. Each client that times out returns with a new handshake, and these
 /// would take all the time of the event loops. The admitted requests would then time out too, and
 /// their connections would close. So after each round, accepting pauses for a multiple of the time
-/// that handshakes have taken.
+/// that handshakes have taken. It does not pause while it works off the long backlog from before
+/// the congestion, which keeps all new clients out.
 ///
 /// Threading: the event loop of the listening socket, unless a method says otherwise.
 final class AcceptLimiter extends ChannelInboundHandlerAdapter {
+  private final boolean paces;
   private final int shortBacklog;
   private final int loops;
+  private final Function<Channel, Duration> waitInBacklog;
   private final Runnable onHandshakeTimeout;
   private final AtomicLong handshakeNanos = new AtomicLong();
   private int accepted;
+  private boolean hasLongBacklog;
 
   /// Null unless the listener is congested.
-  private volatile @Nullable Congestion congestion;
+  private @Nullable Congestion congestion;
 
+  /// @param paces whether connections start with a handshake, and the backlog can be shortened
   /// @param loops the number of event loops that share the connections
+  /// @param waitInBacklog returns how long a new connection has waited
   /// @param onHandshakeTimeout as [RequestHandlers#handshakeTimedOut]
-  AcceptLimiter(boolean secure, int loops, Runnable onHandshakeTimeout) {
-    this.onHandshakeTimeout = onHandshakeTimeout;
+  AcceptLimiter(
+      boolean paces,
+      int loops,
+      Function<Channel, Duration> waitInBacklog,
+      Runnable onHandshakeTimeout) {
+    this.paces = paces;
     this.loops = loops;
-    shortBacklog = secure ? HttpLimits.OVERLOAD_TLS_BACKLOG * loops : HttpLimits.OVERLOAD_BACKLOG;
+    this.waitInBacklog = waitInBacklog;
+    this.onHandshakeTimeout = onHandshakeTimeout;
+    shortBacklog = paces ? HttpLimits.OVERLOAD_TLS_BACKLOG * loops : HttpLimits.OVERLOAD_BACKLOG;
   }
 
   /// Starts to limit, or ends that if `evidence` is null.
   void limit(Channel listening, @Nullable Congestion evidence) {
     congestion = evidence;
+    // Linux queues one more connection than the backlog, and none must wait for a second pause.
     listening
         .config()
         .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
-        .maxMessagesPerRead(evidence != null ? shortBacklog : HttpLimits.ACCEPTS);
+        .maxMessagesPerRead(evidence != null ? shortBacklog + 1 : HttpLimits.ACCEPTS);
     try {
       SocketTransport.setBacklog(listening, evidence != null ? shortBacklog : HttpLimits.BACKLOG);
     } catch (IOException e) {
@@ -72,6 +86,9 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object connection) {
     accepted++;
+    if (paces && congestion != null) {
+      hasLongBacklog = waitInBacklog.apply((Channel) connection).compareTo(Congestion.LATE) >= 0;
+    }
     context.fireChannelRead(connection);
   }
 
@@ -80,9 +97,13 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
     Congestion evidence = congestion;
     long spentNanos = handshakeNanos.getAndSet(0);
     if (evidence != null && accepted >= shortBacklog) {
-      evidence.overflowed();
+      if (paces) {
+        evidence.overflowedWhilePacing();
+      } else {
+        evidence.overflowed();
+      }
     }
-    if (evidence != null && spentNanos > 0) {
+    if (paces && evidence != null && spentNanos > 0 && !hasLongBacklog) {
       pause(context, spentNanos * HttpLimits.PAUSE_PER_HANDSHAKE_TIME / loops);
     }
     accepted = 0;

@@ -227,7 +227,10 @@ public final class HttpListener implements AutoCloseable {
       boolean secure)
       throws IOException {
     boolean tcp = listenAddress instanceof ListenAddress.Tcp;
-    var limiter = new AcceptLimiter(secure, config.loops(), application::handshakeTimedOut);
+    boolean paces = secure && tcp && transport == SocketTransport.EPOLL;
+    var limiter =
+        new AcceptLimiter(
+            paces, config.loops(), SocketTransport::sinceLastData, application::handshakeTimedOut);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops)

@@ -14,10 +14,13 @@ class AcceptLimiterTest {
   private static final int LOOPS = 2;
   private static final Duration HANDSHAKE = Duration.ofMillis(3);
 
-  private final Congestion congestion = new Congestion(new VirtualTime(), ExpiryGuard.NONE);
+  private final VirtualTime time = new VirtualTime();
+  private final Congestion congestion = new Congestion(time, ExpiryGuard.NONE);
+  private Duration waitInBacklog = Duration.ZERO;
   private final AtomicInteger timeouts = new AtomicInteger();
   private final AcceptLimiter limiter =
-      new AcceptLimiter(/* secure= */ true, LOOPS, timeouts::incrementAndGet);
+      new AcceptLimiter(
+          /* paces= */ true, LOOPS, _ -> this.waitInBacklog, timeouts::incrementAndGet);
   private final EmbeddedChannel listening = new EmbeddedChannel(limiter);
 
   AcceptLimiterTest() {
@@ -68,7 +71,19 @@ class AcceptLimiterTest {
   }
 
   @Test
+  void worksOffALongBacklogWithoutPauses() {
+    limiter.limit(listening, congestion);
+    waitInBacklog = Congestion.LATE;
+    limiter.chargeHandshake(HANDSHAKE.toNanos());
+    accept(1);
+
+    assertThat(listening.config().isAutoRead()).isTrue();
+  }
+
+  @Test
   void reportsOnlyARoundThatAcceptsTheWholeBacklog() {
+    congestion.waited(Congestion.LATE);
+    time.advance(Congestion.CALM);
     limiter.limit(listening, congestion);
     accept(LOOPS * HttpLimits.OVERLOAD_TLS_BACKLOG - 1);
     assertThat(congestion.isPresent()).isFalse();
@@ -79,7 +94,7 @@ class AcceptLimiterTest {
 
   private void accept(int connections) {
     for (int i = 0; i < connections; i++) {
-      listening.pipeline().fireChannelRead("connection");
+      listening.pipeline().fireChannelRead(new EmbeddedChannel());
     }
     listening.pipeline().fireChannelReadComplete();
   }

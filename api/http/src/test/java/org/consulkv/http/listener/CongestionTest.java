@@ -46,6 +46,20 @@ class CongestionTest {
   }
 
   @Test
+  void theBacklogThatPausesFillDoesNotSustainIt() {
+    congestion.waited(Congestion.LATE);
+    time.advance(Congestion.MAX_PACING.minusMillis(1));
+    congestion.overflowedWhilePacing();
+    time.advance(Congestion.CALM.minusMillis(1));
+    congestion.overflowedWhilePacing();
+    assertThat(congestion.isPresent()).isTrue();
+
+    time.advance(Duration.ofMillis(1));
+    assertThat(congestion.isPresent()).isFalse();
+    assertThat(missed).containsExactly(Congestion.LATE, Duration.ZERO, Duration.ZERO);
+  }
+
+  @Test
   void aListenerReportsAnEventLoopThatFallsBehind() throws IOException {
     try (HttpListener listener =
         HttpListener.start(
