@@ -13,7 +13,7 @@ import java.util.Locale;
 import org.consulkv.testkit.tier.Benchmark;
 import org.junit.jupiter.api.Test;
 
-/// Prints the times of docs/reference/jvm.md. Run it alone, so that the first start is a cold one.
+/// Prints the times of an embedded agent. Run it alone, so that the first start is a cold one.
 @Benchmark
 class EmbeddedBenchmark {
   /// Prints the time of the first start, in a JVM that has loaded nothing else.
