@@ -62,7 +62,7 @@ class OperationsGuideTest {
 
   @Test
   void aServerIsReplacedAfterARotationOfTheGossipKey() throws Exception {
-    List<String> rotation = commands("Rotate the gossip key");
+    List<String> rotation = commands("security.md", "Rotate the gossip key");
     run(
         """
         consul secure init -server=10.0.0.1 -server=10.0.0.2 -server=10.0.0.3 cluster
@@ -119,7 +119,11 @@ class OperationsGuideTest {
   }
 
   private static List<String> commands(String heading) throws IOException {
-    String section = ShellExamples.section(ShellExamples.page("guides", "operations.md"), heading);
+    return commands("operations.md", heading);
+  }
+
+  private static List<String> commands(String guide, String heading) throws IOException {
+    String section = ShellExamples.section(ShellExamples.page("guides", guide), heading);
     return find("(?s)```sh\n(.*?)\n *```", section.replace("/etc/consul.d", "s1/config"));
   }
 
