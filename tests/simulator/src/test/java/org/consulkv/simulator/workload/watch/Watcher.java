@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// - The state that is due at the agent, by [LeaderContact].
 /// - The state of the previous result from the same run of the agent, unless the data was restored.
 ///   Only a read that does not block may go back, and only if it reports that there is no leader
-///   (`docs/reference/failover.md`).
+///   (`docs/guides/failover.md`).
 ///
 /// A leader denies a request without the read barrier, so that a caller without permission cannot
 /// make it contact a majority. Status 403 may therefore also come from the state of any leader,
