@@ -10,7 +10,7 @@ updates:
     groups:
       network:
         patterns: ["io.netty:*", "dnsjava:*"]
-      # Read docs/internals/ratis.md before you merge this one.
+      # Read core/consensus/ratis-defects.md before you merge this one.
       ratis:
         patterns: ["org.apache.ratis:*"]
       plugins:

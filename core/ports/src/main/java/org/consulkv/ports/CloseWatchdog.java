@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Bounds the wait for something to close, which a hung disk or a defect of Ratis
-/// (docs/internals/ratis.md) would make endless. Only a restart of the process frees its files
-/// then.
+/// (core/consensus/ratis-defects.md) would make endless. Only a restart of the process frees its
+/// files then.
 ///
 /// @param subject for the error, such as "the Raft log"
 /// @param timeout without progress

@@ -16,6 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DocumentationTest {
+  /// Pages of the internals that are beside the code that they describe.
+  private static final List<String> PAGES_BESIDE_CODE =
+      List.of("core/consensus/ratis-defects.md", "tests/conformance/ledger.md");
+
   private static final Pattern LINK =
       Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -58,8 +62,7 @@ class DocumentationTest {
   void everyClassNamedInTheInternalsExists() throws IOException {
     String sources = Repository.sources().toString();
     List<String> missing = new ArrayList<>();
-    for (Path page :
-        Repository.filesUnder(Repository.ROOT.resolve("docs/internals"), ".md").toList()) {
+    for (Path page : internals()) {
       CLASS
           .matcher(Files.readString(page, UTF_8))
           .results()
@@ -76,8 +79,7 @@ class DocumentationTest {
   void everyPackageNamedInTheInternalsExists() throws IOException {
     String sources = Repository.sources().toString();
     List<String> missing = new ArrayList<>();
-    for (Path page :
-        Repository.filesUnder(Repository.ROOT.resolve("docs/internals"), ".md").toList()) {
+    for (Path page : internals()) {
       PACKAGE
           .matcher(Files.readString(page, UTF_8))
           .results()
@@ -125,13 +127,26 @@ class DocumentationTest {
   }
 
   private static List<Path> pages() throws IOException {
+    List<Path> pages = pagesBesideCodeAndUnder("docs", "examples");
     try (Stream<Path> files = Files.list(Repository.ROOT)) {
-      return Stream.concat(
-              files.filter(file -> file.toString().endsWith(".md")),
-              Stream.of("docs", "examples")
-                  .flatMap(folder -> Repository.filesUnder(Repository.ROOT.resolve(folder), ".md")))
-          .toList();
+      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
     }
+    return pages;
+  }
+
+  private static List<Path> internals() {
+    return pagesBesideCodeAndUnder("docs/internals");
+  }
+
+  private static List<Path> pagesBesideCodeAndUnder(String... folders) {
+    List<Path> pages = new ArrayList<>();
+    for (String page : PAGES_BESIDE_CODE) {
+      pages.add(Repository.ROOT.resolve(page));
+    }
+    for (String folder : folders) {
+      Repository.filesUnder(Repository.ROOT.resolve(folder), ".md").forEach(pages::add);
+    }
+    return pages;
   }
 
   /// The names that GitHub gives to the headings of a page.

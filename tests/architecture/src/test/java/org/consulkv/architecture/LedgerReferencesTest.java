@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// This proves no behaviour: the tests and scenarios do that when they run.
 class LedgerReferencesTest {
-  private static final String LEDGER = "docs/internals/compatibility-ledger.md";
+  private static final String LEDGER = "tests/conformance/ledger.md";
   private static final Pattern ROW = Pattern.compile("\\| (.*) \\| ([a-z ]+) \\| (.*) \\|");
   private static final Pattern SCENARIO = Pattern.compile("`([a-z]+/[a-z_]+)`");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)`");

@@ -23,7 +23,7 @@ import org.consulkv.consensus.storage.GroupLayout;
 import org.consulkv.consensus.storage.SnapshotReceiver;
 
 /// Passes the requests of other servers to Ratis, and avoids its defects in processing them
-/// (docs/internals/ratis.md).
+/// (core/consensus/ratis-defects.md).
 ///
 /// Raft assumes that a server processes one request at a time. Ratis accepts entries before they
 /// are in its log, and meanwhile would vote for a candidate that lacks them. So elections and

@@ -273,8 +273,8 @@ public final class RatisNode<R> implements EarlyElection.Voter {
   /// Makes another server the leader; fails if it does not lead within `timeout`.
   ///
   /// If Ratis throws instead of replying, as while it replaces the target's appender, it keeps
-  /// refusing all writes until the next election (docs/internals/ratis.md). So this server then
-  /// steps down.
+  /// refusing all writes until the next election (core/consensus/ratis-defects.md). So this server
+  /// then steps down.
   ///
   /// @param to null to step down, which needs no disk
   CompletableFuture<RaftClientReply> transferLeadership(@Nullable String to, Duration timeout)

@@ -1,4 +1,4 @@
-/// The adapter to Apache Ratis, with the workarounds of docs/internals/ratis.md.
+/// The adapter to Apache Ratis, with the workarounds of core/consensus/ratis-defects.md.
 ///
 /// Start at [RatisNode], which is one Ratis server from start to close. Ratis calls back into
 /// [RatisStateMachine] to apply entries, [RatisLogAppender] to replicate them, and [RaftTransport]

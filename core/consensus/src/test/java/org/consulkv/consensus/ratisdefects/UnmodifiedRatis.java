@@ -85,7 +85,7 @@ final class UnmodifiedRatis implements AutoCloseable {
 
   /// The description of an assertion that holds as long as Ratis has the defect.
   static String fixed(String correction) {
-    return "Ratis has fixed this: remove " + correction + " (see docs/internals/ratis.md)";
+    return "Ratis has fixed this: remove " + correction + " (see core/consensus/ratis-defects.md)";
   }
 
   /// Starts the follower `n0` of the voters `n0`, `n1` and `n2`.
