@@ -19,8 +19,8 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
-/// Judges the readers by the rules of `docs/reference/rollouts.md`, from what their programs really
-/// run and from each committed state. [Rollouts] judges what must happen in the end, and
+/// Judges the readers by the rules of `docs/guides/safe-changes.md`, from what their programs
+/// really run and from each committed state. [Rollouts] judges what must happen in the end, and
 /// [GuardedRun] the guard.
 ///
 /// Threading: confined to the simulation's thread.
