@@ -187,13 +187,13 @@ def names(openapi):
     """The routes and parameters, commands, options and variables, keys and metrics that the OpenAPI document and the
     reference describe."""
     def rows(page, headings=r"#+ (.*)"):
-        """Yields the heading and the first name of each row of a generated page; None for the heading itself."""
+        """Yields the heading and each name in the first column of a generated page; None for the heading itself."""
         for line in (ROOT / "docs/reference" / page).read_text().splitlines():
             if match := re.match(headings, line):
                 heading = match[1]
                 yield heading, None
-            elif match := re.match(r"\| `([^`=\[]+)", line):
-                yield heading, match[1]
+            elif line.startswith("| `"):
+                yield from ((heading, name) for name in re.findall(r"(?:^\||,) `([^`=\[]+)", line.split(" | ")[0]))
             elif line.startswith("Accepts "):  # Options that the page explains elsewhere.
                 yield from ((heading, option) for option in re.findall(r"`(-[\w-]+)`", line.split(" except ")[0]))
 

@@ -6,12 +6,14 @@ import static org.consulkv.cli.AllCommands.PAGES;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.excluded.ExcludedCommands;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.testkit.docs.GeneratedPage;
@@ -25,12 +27,24 @@ class CommandReferenceTest {
       -Dsurefire.failIfNoSpecifiedTests=false -Dgenerate=true -->
       # Commands
 
-      This page has the same content as `consul -help` and `consul COMMAND -help`.\
+      This page has the same content as `consul -help` and `consul COMMAND -help`, without the
+      [excluded commands](compatibility.md#excluded-features).\
       """;
 
   /// Many commands have these options, so the page explains them once.
-  private static final List<Flag> OUTPUT_OPTIONS =
-      PAGES.flags("acl policy list").sections().getOrDefault(FlagSet.OWN, List.of());
+  private static final List<Flag> OUTPUT_OPTIONS = ownOptions("acl policy list");
+
+  /// All commands that can guard a write have these options, and the paragraph below.
+  private static final List<Flag> GUARD_OPTIONS =
+      ownOptions("kv rollback").stream()
+          .filter(flag -> flag.name().matches("bake|guard.*"))
+          .toList();
+
+  private static final String GUARD_DETAILS =
+      Stream.of(PAGES.description("kv rollback").details().split("\n\n", -1))
+          .filter(paragraph -> paragraph.startsWith("With -guard, the command"))
+          .findFirst()
+          .orElseThrow();
 
   private final List<String> blocks = new ArrayList<>(List.of(HEADER));
 
@@ -47,11 +61,45 @@ class CommandReferenceTest {
     blocks.add("## Output options");
     blocks.add("A command that accepts one of these options names it.");
     options(OUTPUT_OPTIONS);
+    blocks.add("## Guard options");
+    blocks.add(escape(GUARD_DETAILS));
+    options(GUARD_OPTIONS);
     blocks.add("## Exit status");
     table("status", HelpPages.exitStatuses());
-    AllCommands.names().skip(1).forEach(this::page);
+    AllCommands.names().skip(1).filter(name -> !isExcluded(name)).forEach(this::page);
+    excludedCommands();
     GeneratedPage.check(
         Path.of("../docs/reference/commands.md"), String.join("\n\n", blocks) + "\n");
+  }
+
+  /// Names the excluded commands and their options in a comment, which readers do not see.
+  /// `SurveyRowTest` and `tests/releases/recording.py` check every name that the program accepts.
+  private void excludedCommands() {
+    List<String> lines = new ArrayList<>();
+    lines.add("<!-- The excluded commands, for the tests that read this page.");
+    for (String name : AllCommands.names().filter(CommandReferenceTest::isExcluded).toList()) {
+      lines.add("### consul " + name);
+      if (!ownOptions(name).isEmpty()) {
+        lines.add("Accepts " + names(ownOptions(name).stream()) + ".");
+      }
+    }
+    lines.add("-->");
+    blocks.add(String.join("\n", lines));
+  }
+
+  private static boolean isExcluded(String name) {
+    return ExcludedCommands.find(name) != null;
+  }
+
+  /// Returns the summaries of the subcommands that are not excluded, by their last word.
+  private static Map<String, String> availableSubcommands(String name) {
+    Map<String, String> summaries = new LinkedHashMap<>(PAGES.subcommands(name));
+    summaries.keySet().removeIf(word -> isExcluded((name + " " + word).strip()));
+    return summaries;
+  }
+
+  private static List<Flag> ownOptions(String name) {
+    return PAGES.flags(name).sections().getOrDefault(FlagSet.OWN, List.of());
   }
 
   private void page(String name) {
@@ -62,7 +110,7 @@ class CommandReferenceTest {
     }
     if (!name.isEmpty() && !AllCommands.TABLE.names().contains(name)) {
       blocks.add(
-          PAGES.subcommands(name).keySet().stream()
+          availableSubcommands(name).keySet().stream()
               .map(word -> link(name, word))
               .collect(joining(", ", "Subcommands: ", ".")));
       return;
@@ -76,7 +124,7 @@ class CommandReferenceTest {
 
   private void details(String details) {
     for (String paragraph : details.split("\n\n", -1)) {
-      if (!paragraph.isEmpty()) {
+      if (!paragraph.isEmpty() && !paragraph.equals(GUARD_DETAILS)) {
         blocks.add(
             paragraph.startsWith(" ") ? "```text\n" + paragraph + "\n```" : escape(paragraph));
       }
@@ -85,8 +133,7 @@ class CommandReferenceTest {
 
   private void subcommands(String name) {
     List<String> rows = new ArrayList<>();
-    PAGES
-        .subcommands(name)
+    availableSubcommands(name)
         .forEach((word, summary) -> rows.add(row(link(name, word), escape(summary))));
     table(rows, "command", "purpose");
   }
@@ -99,10 +146,7 @@ class CommandReferenceTest {
   /// line that `tests/releases/recording.py` also reads.
   private void sections(String name) {
     String parent = name.replaceFirst(" update$", "");
-    List<Flag> ofCreate =
-        parent.equals(name)
-            ? List.of()
-            : PAGES.flags(parent + " create").sections().getOrDefault(FlagSet.OWN, List.of());
+    List<Flag> ofCreate = parent.equals(name) ? List.of() : ownOptions(parent + " create");
     List<String> also = new ArrayList<>();
     List<String> common = new ArrayList<>();
     PAGES
@@ -119,14 +163,21 @@ class CommandReferenceTest {
           if (!heading.equals(FlagSet.OWN)) {
             blocks.add("### " + heading);
           }
-          List<Flag> own = flags.stream().filter(flag -> !isIn(OUTPUT_OPTIONS, flag)).toList();
+          List<Flag> own =
+              flags.stream()
+                  .filter(flag -> !isIn(OUTPUT_OPTIONS, flag) && !isIn(GUARD_OPTIONS, flag))
+                  .toList();
           options(own.stream().filter(flag -> !isIn(ofCreate, flag)).toList());
           String inherited = names(own.stream().filter(flag -> isIn(ofCreate, flag)));
           if (!inherited.isEmpty()) {
             also.add(inherited + " as in " + link(parent, "create"));
           }
+          String guard = names(flags.stream().filter(flag -> isIn(GUARD_OPTIONS, flag)));
+          if (!guard.isEmpty()) {
+            also.add("[" + guard + "](#guard-options)");
+          }
           flags.stream()
-              .filter(flag -> !own.contains(flag))
+              .filter(flag -> isIn(OUTPUT_OPTIONS, flag))
               .forEach(flag -> also.add("[" + code("-" + flag.name()) + "](#output-options)"));
         });
     also.addAll(common);

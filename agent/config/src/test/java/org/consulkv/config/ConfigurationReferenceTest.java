@@ -2,7 +2,10 @@ package org.consulkv.config;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
@@ -158,14 +161,19 @@ class ConfigurationReferenceTest {
     }
   }
 
+  /// Keys with the same type and note share a row. `tests/releases/recording.py` finds them by the
+  /// commas.
   private void withoutEffect(State state, String heading, String explanation) {
     page.append("\n## ").append(heading).append("\n\n").append(explanation).append('\n');
     header("key", "type", "note");
+    Map<List<String>, List<String>> names = new LinkedHashMap<>();
     for (KeyDescription key : KEYS) {
       if (key.state() == state) {
-        row(name(key), type(key), key.meaning());
+        List<String> cells = List.of(type(key), key.meaning());
+        names.computeIfAbsent(cells, _ -> new ArrayList<>()).add(name(key));
       }
     }
+    names.forEach((cells, keys) -> row(String.join(", ", keys), cells.getFirst(), cells.getLast()));
   }
 
   private static String name(KeyDescription key) {

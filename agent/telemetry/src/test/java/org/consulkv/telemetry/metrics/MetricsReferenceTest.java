@@ -77,7 +77,7 @@ the rest; each group by name. Names beyond 256 characters lose their middle. The
 services have `health.service.outage`; the rest count as omitted and `down`.
 
 Reading visits the failing checks and the health-checked keys, and of the passing instances only those of
-              services that have changed. The result is reused until health changes.\
+services that have changed. The result is reused until health changes.\
 """),
           new Topic(
               "Keys, sessions, catalog and queries",
@@ -154,7 +154,7 @@ Reading visits the failing checks and the health-checked keys, and of the passin
       | histogram | | in addition to the summary, a histogram since the start: `_seconds_bucket`, `_seconds_sum` and `_seconds_count` |
       | gauge | the value at the end of the interval; for callers and for counts by status, the current one | a gauge: the current value |
 
-      Unlike quantiles, histograms can be [aggregated across agents](../guides/monitoring.md).
+      Unlike quantiles, histograms can be [aggregated across agents](../guides/monitoring.md#histograms).
 
       Counters and samples appear once they have a value. If the Prometheus format or a
       [collector](../guides/monitoring.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
@@ -165,7 +165,8 @@ Reading visits the failing checks and the health-checked keys, and of the passin
       `process_cpu_seconds_total`, `process_resident_memory_bytes`, `process_virtual_memory_bytes`, `process_open_fds`,
       `process_max_fds` and `process_start_time_seconds`.
 
-      The tables show each name in JSON and, below it, in Prometheus.
+      The tables show the names in JSON. For the name in Prometheus, replace each dot and dash with an underscore:
+      `consul.leaf-certs.renewal.failed` becomes `consul_leaf_certs_renewal_failed`.
       """;
 
   @Test
@@ -212,7 +213,7 @@ Reading visits the failing checks and the health-checked keys, and of the passin
             .collect(Collectors.joining(", "));
     return String.join(
             " | ",
-            "| `" + name + "`<br>`" + PrometheusText.nameOf(name) + "`",
+            "| `" + name + "`",
             type + (definition.unit().isEmpty() ? "" : " (" + definition.unit() + ")"),
             definition.meaning() + (labels.isEmpty() ? "" : " Labels: " + labels + "."))
         + " |\n";
