@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
 
@@ -22,35 +21,26 @@ import org.jspecify.annotations.Nullable;
 /// With TLS, that is not enough. Each client that times out returns with a new handshake, and these
 /// would take all the time of the event loops. The admitted requests would then time out too, and
 /// their connections would close. So after each round, accepting pauses for a multiple of the time
-/// that handshakes have taken. It does not pause while it works off the long backlog from before
-/// the congestion, which keeps all new clients out.
+/// that handshakes have taken.
 ///
 /// Threading: the event loop of the listening socket, unless a method says otherwise.
 final class AcceptLimiter extends ChannelInboundHandlerAdapter {
   private final boolean paces;
   private final int shortBacklog;
   private final int loops;
-  private final Function<Channel, Duration> waitInBacklog;
   private final Runnable onHandshakeTimeout;
   private final AtomicLong handshakeNanos = new AtomicLong();
   private int accepted;
-  private boolean hasLongBacklog;
 
   /// Null unless the listener is congested.
   private @Nullable Congestion congestion;
 
   /// @param paces whether connections start with a handshake, and the backlog can be shortened
   /// @param loops the number of event loops that share the connections
-  /// @param waitInBacklog returns how long a new connection has waited
   /// @param onHandshakeTimeout as [RequestHandlers#handshakeTimedOut]
-  AcceptLimiter(
-      boolean paces,
-      int loops,
-      Function<Channel, Duration> waitInBacklog,
-      Runnable onHandshakeTimeout) {
+  AcceptLimiter(boolean paces, int loops, Runnable onHandshakeTimeout) {
     this.paces = paces;
     this.loops = loops;
-    this.waitInBacklog = waitInBacklog;
     this.onHandshakeTimeout = onHandshakeTimeout;
     shortBacklog = paces ? HttpLimits.OVERLOAD_TLS_BACKLOG * loops : HttpLimits.OVERLOAD_BACKLOG;
   }
@@ -86,9 +76,6 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object connection) {
     accepted++;
-    if (paces && congestion != null) {
-      hasLongBacklog = waitInBacklog.apply((Channel) connection).compareTo(Congestion.LATE) >= 0;
-    }
     context.fireChannelRead(connection);
   }
 
@@ -103,7 +90,7 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
         evidence.overflowed();
       }
     }
-    if (paces && evidence != null && spentNanos > 0 && !hasLongBacklog) {
+    if (paces && evidence != null && spentNanos > 0) {
       pause(context, spentNanos * HttpLimits.PAUSE_PER_HANDSHAKE_TIME / loops);
     }
     accepted = 0;

@@ -228,9 +228,7 @@ public final class HttpListener implements AutoCloseable {
       throws IOException {
     boolean tcp = listenAddress instanceof ListenAddress.Tcp;
     boolean paces = secure && tcp && transport == SocketTransport.EPOLL;
-    var limiter =
-        new AcceptLimiter(
-            paces, config.loops(), SocketTransport::sinceLastData, application::handshakeTimedOut);
+    var limiter = new AcceptLimiter(paces, config.loops(), application::handshakeTimedOut);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops)

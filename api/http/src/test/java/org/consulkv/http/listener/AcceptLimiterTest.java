@@ -16,11 +16,9 @@ class AcceptLimiterTest {
 
   private final VirtualTime time = new VirtualTime();
   private final Congestion congestion = new Congestion(time, ExpiryGuard.NONE);
-  private Duration waitInBacklog = Duration.ZERO;
   private final AtomicInteger timeouts = new AtomicInteger();
   private final AcceptLimiter limiter =
-      new AcceptLimiter(
-          /* paces= */ true, LOOPS, _ -> this.waitInBacklog, timeouts::incrementAndGet);
+      new AcceptLimiter(/* paces= */ true, LOOPS, timeouts::incrementAndGet);
   private final EmbeddedChannel listening = new EmbeddedChannel(limiter);
 
   AcceptLimiterTest() {
@@ -71,16 +69,6 @@ class AcceptLimiterTest {
   }
 
   @Test
-  void worksOffALongBacklogWithoutPauses() {
-    limiter.limit(listening, congestion);
-    waitInBacklog = Congestion.LATE;
-    limiter.chargeHandshake(HANDSHAKE.toNanos());
-    accept(1);
-
-    assertThat(listening.config().isAutoRead()).isTrue();
-  }
-
-  @Test
   void reportsOnlyARoundThatAcceptsTheWholeBacklog() {
     congestion.waited(Congestion.LATE);
     time.advance(Congestion.CALM);
@@ -94,7 +82,7 @@ class AcceptLimiterTest {
 
   private void accept(int connections) {
     for (int i = 0; i < connections; i++) {
-      listening.pipeline().fireChannelRead(new EmbeddedChannel());
+      listening.pipeline().fireChannelRead("connection");
     }
     listening.pipeline().fireChannelReadComplete();
   }
