@@ -3,7 +3,9 @@ package org.consulkv.testkit.machine;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -52,13 +54,23 @@ public final class FreePort {
     }
   }
 
-  private static boolean isUnused(int port) {
+  /// Also asks for the wildcard address, which a listener on any address of the machine blocks. The
+  /// probe does not listen, because a process that another thread is starting may inherit it.
+  static boolean isUnused(int port) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket _ = new ServerSocket(port, 1, loopback);
-        DatagramSocket _ = new DatagramSocket(port, loopback)) {
+    try (DatagramSocket _ = new DatagramSocket(port, loopback)) {
+      probe(new InetSocketAddress(loopback, port));
+      probe(new InetSocketAddress(port));
       return true;
     } catch (IOException inUse) {
       return false;
+    }
+  }
+
+  private static void probe(InetSocketAddress address) throws IOException {
+    try (var socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(address);
     }
   }
 }
