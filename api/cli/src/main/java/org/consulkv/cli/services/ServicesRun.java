@@ -101,7 +101,7 @@ public final class ServicesRun extends OneAgentCommand {
         "Runs a program, and registers it as a service while it runs",
         """
         The instance is healthy while PROGRAM listens on -port. It leaves discovery
-        about 0.1 s after PROGRAM or this command dies, and is registered again
+        as soon as PROGRAM or this command dies, and is registered again
         if the agent loses it. Add a health check to notice a PROGRAM that hangs.
         HOST in the default ID is -address, or else the name of this machine.
 

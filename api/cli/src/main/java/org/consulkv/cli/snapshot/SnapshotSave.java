@@ -38,7 +38,7 @@ public final class SnapshotSave extends ClientCommand {
           .string(
               "format",
               "FORMAT",
-              "Either native, or for Consul: consul, or consul-1.7 to consul-1.9")
+              "Either native, or for Consul: consul, or a release as in consul-1.7")
           .byDefault("native");
 
   public SnapshotSave() {
