@@ -29,7 +29,7 @@ class KvGuardTest {
           "Status": "'$1'", "Output": "pool is empty"}}'
       }
       guarded() {
-        rm -f log; consul kv "$1" -guard=web -bake=1m "${@:2}" >log 2>&1 &
+        rm -f log; consul kv "$1" -guard=web "-bake=${bake-1m}" "${@:2}" >log 2>&1 &
         await grep -q 'passing.* left' log
       }
       finish() { wait $! || echo "status $?"; cat log; }
@@ -130,7 +130,7 @@ class KvGuardTest {
   void letsARepairThroughAndTakesTheReleaseOfALockForNoChange() throws Exception {
     String script =
         """
-        health critical; guarded put -bake=1s app/a good; health passing; finish
+        health critical; bake=1s guarded put app/a good; health passing; finish
         guarded put app/a bad
         id=$(api session/create -X PUT -d '{}' | jq -r .ID)
         put "app/a?acquire=$id" bad; api session/destroy/$id -X PUT -o /dev/null

@@ -155,8 +155,10 @@ class RemoteMaintenanceTest {
     assertThat(maint(ROOT, "-disable")).startsWith("Node");
     assertThat(maint(ROOT)).isEmpty();
     assertThat(secured.agent.get("/v1/catalog/node/n?token=" + ROOT)).contains("rack");
-    assertThat(maint(ROOT, "-node=missing")).startsWith("1 Node \"missing\" does not exist");
-    assertThat(maint(ROOT, "-node=", "-enable")).startsWith("1 -node requires");
+    assertThat(secured.agent.consul("maint", "-token=" + ROOT, "-node=missing"))
+        .startsWith("1 Node \"missing\" does not exist");
+    assertThat(secured.agent.consul("maint", "-token=" + ROOT, "-node=", "-enable"))
+        .startsWith("1 -node requires");
   }
 
   private String maint(String token, String... options) {
