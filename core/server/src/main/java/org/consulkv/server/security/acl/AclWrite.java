@@ -54,14 +54,19 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
         });
   }
 
+  /// Refuses a write in a secondary datacenter that stores no tokens.
+  static void requireLocalTokens(AclSettings settings) {
+    if (settings.secondary().isPresent() && !settings.storesTokens()) {
+      throw refused("Local tokens are disabled: set acl.enable_token_replication");
+    }
+  }
+
   /// Refuses entries that a secondary datacenter does not own: the replication would delete them.
   private static void requireOwned(AclSettings settings, AclEntry entry) {
     if (settings.secondary().isEmpty()) {
       return;
     }
-    if (!settings.storesTokens()) {
-      throw refused("Local tokens are disabled: set acl.enable_token_replication");
-    }
+    requireLocalTokens(settings);
     if (entry instanceof AuthMethod method && method.tokenLocality().equals("global")) {
       throw refused(
           "Invalid Auth Method: TokenLocality 'global' can only be used in the primary datacenter");

@@ -38,6 +38,8 @@ public final class TokenWrites {
 
     @Override
     public CompletableFuture<TokenView> run(Context context) {
+      // First, because its policies may not be replicated yet, which would hide this reason.
+      AclWrite.requireLocalTokens(context.aclSettings());
       return store(context, validator(context).create(token), true);
     }
   }
