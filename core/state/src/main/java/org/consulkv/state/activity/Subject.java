@@ -10,7 +10,8 @@ import org.consulkv.state.catalog.Service;
 /// @param node for a key, the node that runs its check; for a lock, that of the session
 /// @param key for [Kind#KEY], also the prefix of a deleted tree; for a refusal, the folder
 public record Subject(
-    Kind kind, String node, String service, String serviceId, String checkId, Bytes key) {
+    Kind kind, String node, String service, String serviceId, String checkId, Bytes key)
+    implements Comparable<Subject> {
   /// The kinds of subjects.
   public enum Kind {
     /// A check of an instance or of a node.
@@ -58,6 +59,17 @@ public record Subject(
   /// A key or a lock.
   public static Subject of(Kind kind, String node, Bytes key) {
     return new Subject(kind, node, "", "", "", key);
+  }
+
+  /// Keeps hash tables fast if many names have the same hash code.
+  @Override
+  public int compareTo(Subject other) {
+    int order = kind.compareTo(other.kind);
+    order = order != 0 ? order : node.compareTo(other.node);
+    order = order != 0 ? order : service.compareTo(other.service);
+    order = order != 0 ? order : serviceId.compareTo(other.serviceId);
+    order = order != 0 ? order : checkId.compareTo(other.checkId);
+    return order != 0 ? order : key.compareTo(other.key);
   }
 
   /// Whether both count against the same quota. All instances of a service share one, because a

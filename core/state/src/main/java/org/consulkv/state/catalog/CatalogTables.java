@@ -9,7 +9,14 @@ public final class CatalogTables {
   private CatalogTables() {}
 
   /// Identifies a service or check on a node.
-  public record NodeScopedId(String node, String id) {}
+  public record NodeScopedId(String node, String id) implements Comparable<NodeScopedId> {
+    /// Keeps hash tables fast if many IDs have the same hash code.
+    @Override
+    public int compareTo(NodeScopedId other) {
+      int order = node.compareTo(other.node);
+      return order != 0 ? order : id.compareTo(other.id);
+    }
+  }
 
   /// The index at which a service, its nodes or its checks last changed. There is a row for each
   /// service that has instances. The row with an empty name has the index at which any service last
