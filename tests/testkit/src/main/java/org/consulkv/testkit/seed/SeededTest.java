@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// first failure usually has a small one. The seed is part of each run's name and of its failure.
 /// `-Dseed=…` repeats a single run, `-Druns=…` changes the number of runs.
 ///
-/// `mvn verify` runs a sample of a fixed list of seeds, and `.ci/run` the whole list.
-/// `tests/run seeds` passes `-Dtest.seeds=new`, so the test must pass with any seed.
+/// `mvn verify` runs a sample of a fixed list of seeds, and `.ci/run` the whole list. `tests/run
+/// seeds` passes `-Dtest.seeds=new`, so the test must pass with any seed.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
