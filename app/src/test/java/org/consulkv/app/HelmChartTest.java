@@ -5,6 +5,7 @@ import static org.consulkv.app.HelmRelease.UPGRADE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.consulkv.app.KubernetesNode.Pod;
 import org.consulkv.testkit.tier.KubernetesTier;
@@ -72,8 +73,7 @@ class HelmChartTest {
 
     // A frozen server cannot shut down, so the kubelet kills it.
     release.servers().forEach(this::freeze);
-    node.run(
-        "kubectl -n consul delete pods -l app.kubernetes.io/component=server --grace-period=1");
+    kill(release.servers());
     release.awaitServers(3);
 
     assertThat(addresses()).doesNotContainAnyElementsOf(before);
@@ -166,7 +166,7 @@ class HelmChartTest {
       assertThat(node.runFailing(HelmRelease.guide("helm test")))
           .contains("FAILED: consul-server-0");
     } finally {
-      node.run("kubectl -n consul delete pod consul-server-1 consul-server-2 --grace-period=1");
+      kill(release.servers().subList(1, 3));
     }
     release.awaitServers(3);
     assertThat(release.servers().getFirst().restarts()).isEqualTo(restarts);
@@ -201,6 +201,15 @@ class HelmChartTest {
 
   private void freeze(Pod server) {
     node.run("ctr -n k8s.io tasks kill --all --signal SIGSTOP " + server.containerId());
+  }
+
+  /// `kubectl` can wait for ever for one of several pods, if another with its name has replaced it.
+  private void kill(List<Pod> servers) {
+    String names = String.join(" ", servers.stream().map(Pod::name).toList());
+    List<String> killed = servers.stream().map(Pod::uid).toList();
+    node.run("kubectl -n consul delete pods --grace-period=1 --wait=false " + names);
+    node.await(
+        "the end of " + names, HelmChartTest::uids, now -> Collections.disjoint(now, killed));
   }
 
   private static String eviction(String pod) {
