@@ -31,7 +31,7 @@ class RollingRestartTest {
   /// connection to a restarted one. It does so with Consul's servers, too.
   private static final Pattern DEAD_CONNECTION =
       Pattern.compile(
-          "body=rpc error (getting client: |making call: (stream closed|session shutdown|EOF)])");
+          "body=rpc error (getting client: |making call: (stream closed|session shutdown|EOF),)");
 
   private static final int CALLS_PER_DEAD_CONNECTION = 10;
 

@@ -205,7 +205,7 @@ class SharedWatchFaultsTest {
 
   private static JsonNode watch(Node server) {
     return KvJson.tree(succeed("read the vitals", () -> server.client().get("/v1/agent/vitals")))
-        .at("/Watches/0/Delivery/0");
+        .at("/Watches/0/Delivery");
   }
 
   private static Node sender(Cluster cluster) {
