@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// followed it have got each row once.
 @FaultTier
 class ActivityFaultsTest {
+  /// A row names restarted servers only after a longer outage, and servers can restart faster.
+  private static final Duration MAX_FAILOVER = Duration.ofSeconds(3);
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
@@ -109,6 +112,7 @@ class ActivityFaultsTest {
         () ->
             survivor.client().get("/v1/status/leader") instanceof Answer.Reply reply
                 && !reply.body().contains(":"));
+    await("more than a failover", () -> System.nanoTime() - startNanos > MAX_FAILOVER.toNanos());
     Duration outage = Duration.ofNanos(System.nanoTime() - startNanos);
     leader.start();
     follower.start();

@@ -9,12 +9,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.RetentionClock;
 import org.consulkv.server.engine.peer.ClusterMember;
@@ -202,8 +204,15 @@ public final class ActivityMaintenance {
                     report.lastTerm() == term
                         ? new Witness(server.name(), true, report.leaderless())
                         : absent)
-                .exceptionally(_ -> absent))
+                .exceptionally(failure ->
+                    isStarting(failure) ? new Witness(name, true, Duration.ZERO) : absent))
         .orElseGet(() -> CompletableFuture.completedFuture(absent));
+  }
+
+  /// A server votes before it answers this call.
+  private static boolean isStarting(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof RpcException error
+        && error.has(RpcException.Detail.MISSING_METHOD);
   }
 
   /// The least time counts, because a server that was cut off has lacked a leader for longer than
