@@ -17,6 +17,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.RetentionClock;
 import org.consulkv.server.engine.peer.ClusterMember;
@@ -209,10 +210,9 @@ public final class ActivityMaintenance {
         .orElseGet(() -> CompletableFuture.completedFuture(absent));
   }
 
-  /// A server votes before it answers this call.
+  /// A starting server can vote before it has added the method that reports its status.
   private static boolean isStarting(Throwable failure) {
-    return AsyncErrors.cause(failure) instanceof RpcException error
-        && error.has(RpcException.Detail.MISSING_METHOD);
+    return AsyncErrors.cause(failure) instanceof RpcException error && RpcMethods.isMissing(error);
   }
 
   /// The least time counts, because a server that was cut off has lacked a leader for longer than
