@@ -14,6 +14,9 @@
     <maven.install.skip>true</maven.install.skip>
     <!-- Coroutines; lets those of killed processes be collected; the sizes of some queues follow the processors. -->
     <test.jvm.options>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false -XX:ActiveProcessorCount=2</test.jvm.options>
+    <!-- A simulation uses one core, and this module ends the build. In this order, the longest classes start first. -->
+    <forkCount>2</forkCount>
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
