@@ -119,7 +119,8 @@ sealed interface RaftRequest {
               new Snapshot(
                   from, to, part.getLeaderTerm(), last, part.getSnapshotChunk().getDone()));
         }
-        case "raft.elect", ReadIndex.TERM, ReadIndex.READ, PeerReports.METHOD -> Optional.empty();
+        case "raft.elect", "raft.watch", ReadIndex.TERM, ReadIndex.READ, PeerReports.METHOD ->
+            Optional.empty();
         default -> throw new AssertionError("unknown method " + method);
       };
     } catch (IOException e) {
