@@ -1,7 +1,9 @@
 package org.consulkv.rollout;
 
 import java.util.List;
+import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.process.NodeNames;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lacksVerdict whether it fails only by checks that are in their grace period, or have no
 ///   output, as before their first result
 /// @param isAbsent whether the check of its process or of its node fails
+/// @param isOutOfContact whether the cluster misses its heartbeats or its agent, which says nothing
+///   of its program
 public record Instance(
     String node,
     String id,
@@ -26,7 +30,8 @@ public record Instance(
     @Nullable Publication publication,
     boolean isRestarting,
     boolean lacksVerdict,
-    boolean isAbsent) {
+    boolean isAbsent,
+    boolean isOutOfContact) {
 
   /// An instance that does not restart for a change.
   public Instance(
@@ -48,7 +53,7 @@ public record Instance(
       String problem,
       @Nullable Publication publication,
       boolean isRestarting) {
-    this(node, id, createIndex, state, problem, publication, isRestarting, false, false);
+    this(node, id, createIndex, state, problem, publication, isRestarting, false, false, false);
   }
 
   /// Of the states of an instance's checks, the last in this list is the state of the instance.
@@ -84,6 +89,7 @@ public record Instance(
     Publication publication = null;
     boolean hasVerdict = false;
     boolean isAbsent = false;
+    boolean isOutOfContact = false;
     for (JsonObject check : checks) {
       if (check.text("CheckID").equals(Publication.checkId(id))) {
         publication = Publication.parse(check.text("Notes")).orElse(null);
@@ -91,6 +97,7 @@ public record Instance(
       State own = state(check, id, restarts);
       hasVerdict |= own == State.FAILING && isVerdict(check.text("Output"));
       isAbsent |= own == State.FAILING && !isProbe(check, id);
+      isOutOfContact |= own == State.FAILING && missesContact(check, id);
       if (PRECEDENCE.indexOf(own) > PRECEDENCE.indexOf(state)) {
         state = own;
         String output = check.text("Output").isBlank() ? check.text("Notes") : check.text("Output");
@@ -107,7 +114,16 @@ public record Instance(
         publication,
         restarts && state == State.STARTING,
         state == State.FAILING && !hasVerdict,
-        isAbsent);
+        isAbsent,
+        isOutOfContact);
+  }
+
+  private static boolean missesContact(JsonObject check, String serviceId) {
+    String id = check.text("CheckID");
+    String output = check.text("Output");
+    return id.equals("serfHealth")
+        || (id.equals("service:" + serviceId)
+            && (ExpiredOutput.matches(output) || PresenceOutput.matches(output)));
   }
 
   private static boolean isVerdict(String output) {

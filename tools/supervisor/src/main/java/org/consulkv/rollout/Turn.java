@@ -144,6 +144,10 @@ public final class Turn {
       waveSinceNanos = nowNanos;
     }
     if (self.is(State.FAILING)) {
+      if (self.instance().isOutOfContact()) {
+        // After an outage of the network, many healthy instances are listed like this at once.
+        return new Wait("the cluster misses the heartbeats or the agent of this instance", null);
+      }
       // With the wave, others know that its failure still comes from a version.
       return new Go(self.isHarmed() && wave == Waves.CANARY ? Waves.CANARY : Waves.NONE);
     }

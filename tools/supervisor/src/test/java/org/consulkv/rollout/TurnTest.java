@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance.State;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TurnTest {
   private static final Revision OLD = new Revision("a", 1);
@@ -83,11 +86,42 @@ class TurnTest {
         .isEqualTo(new Turn.Go(Waves.NONE));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "serfHealth, '', Agent not live or unreachable",
+    "service:web2, web2, TTL expired",
+    "service:web2, web2, " + PresenceOutput.LOST
+  })
+  void anInstanceThatWasOnlyCutOffKeepsItsPlace(String check, String service, String output) {
+    var turn = new Turn(proven(2), CHANGE, BAKE);
+    Instance canary = instance(1, State.PASSING, proven(1).loading(CHANGE, Waves.CANARY));
+    Instance cutOff = withCritical(check, service, proven(2), output);
+
+    assertThat(turn.observe(List.of(canary, cutOff), 0)).isInstanceOf(Turn.Wait.class);
+    assertThat(turn.observe(List.of(cutOff), 1)).isInstanceOf(Turn.Wait.class);
+    assertThat(afterClaim(turn, List.of(instance(2, State.PASSING, proven(2))), 2))
+        .isEqualTo(new Turn.Go(Waves.CANARY));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "service:web2, web2, The program does not listen on port 80",
+    "service:web2:2, web2, TTL expired",
+    "disk, '', 99 % used"
+  })
+  void anInstanceThatFailsByItselfLoadsAtOnce(String check, String service, String output) {
+    List<Instance> list = List.of(withCritical(check, service, proven(2), output));
+
+    assertThat(new Turn(proven(2), CHANGE, BAKE).observe(list, 0))
+        .isEqualTo(new Turn.Go(Waves.NONE));
+  }
+
   @Test
   void losesItsTurnToALaterInstanceThatHasClaimedItUnlessThatIsAbsent() {
     Publication later = proven(3).claiming("1");
     Instance self = instance(2, State.PASSING, proven(2));
-    var absent = new Instance("node", "web3", 3, State.FAILING, "", later, false, false, true);
+    var absent =
+        new Instance("node", "web3", 3, State.FAILING, "", later, false, false, true, false);
     assertThat(afterClaim(second, List.of(self, absent), 0)).isEqualTo(new Turn.Go(Waves.CANARY));
 
     List<Instance> list = List.of(withClaim(self, second), instance(3, State.FAILING, later));
@@ -189,10 +223,15 @@ class TurnTest {
   }
 
   private static Instance withCriticalProbe(Publication published, String output) {
-    JsonObject probe =
+    return withCritical("service:web2:2", "web2", published, output);
+  }
+
+  private static Instance withCritical(
+      String check, String service, Publication published, String output) {
+    JsonObject critical =
         new JsonObject()
-            .put("CheckID", "service:web2:2")
-            .put("ServiceID", "web2")
+            .put("CheckID", check)
+            .put("ServiceID", service)
             .put("Status", "critical")
             .put("Output", output);
     JsonObject configuration =
@@ -204,7 +243,7 @@ class TurnTest {
         new JsonObject()
             .put("Node", new JsonObject().put("Node", "node"))
             .put("Service", new JsonObject().put("ID", "web2").put("CreateIndex", 2L))
-            .put("Checks", List.of(probe, configuration)));
+            .put("Checks", List.of(critical, configuration)));
   }
 
   private static Publication harmed(int process) {

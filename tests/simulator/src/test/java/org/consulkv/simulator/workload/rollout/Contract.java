@@ -193,7 +193,10 @@ final class Contract {
   private void noteIdleness(String id) {
     Truth truth = truth(id);
     boolean failsByItself =
-        catalog.isIn(id, Instance.State.FAILING) && truth.runs != null && !isHarmful(truth.runs);
+        catalog.isIn(id, Instance.State.FAILING)
+            && catalog.instance(id).filter(Instance::isOutOfContact).isEmpty()
+            && truth.runs != null
+            && !isHarmful(truth.runs);
     if (failsByItself || catalog.isIn(id, Instance.State.MAINTENANCE)) {
       truth.idleNanos = world.nowNanos();
     }
