@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +43,7 @@ import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionTable;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.testkit.fuzz.Corpus;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +57,7 @@ class ConsulFormatTest {
   static byte[] recorded() throws IOException {
     try (InputStream tar =
         new GZIPInputStream(
-            Files.newInputStream(
-                Path.of("../../tests/conformance/snapshots/consul-1.10.12.snap")))) {
+            Files.newInputStream(Corpus.file("tests/conformance/snapshots/consul-1.10.12.snap")))) {
       long meta = Tar.readHeader(tar).orElseThrow().size();
       tar.skipNBytes(meta);
       Tar.skipPadding(tar, meta);
