@@ -1,5 +1,8 @@
 package org.consulkv.faults;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ class PowerCutTest {
   private static final int CLIENTS = 8;
   private static final int CUTS = TestScale.isLong() ? 5 : 2;
   private static final String SNAPSHOT = ".*/sm/snapshot\\.[0-9_]+";
+  private static final String PROGRESS = "raft/[^/]+/progress(-2)?";
   private static final String LARGE = "x".repeat(500_000);
 
   private final TestScale scale = TestScale.ofThisRun();
@@ -90,7 +94,7 @@ class PowerCutTest {
             })) {
       Node away = cluster.nodes().getFirst();
       Node present = cluster.nodes().getLast();
-      awaitOwnState(away);
+      awaitRecordedState(away);
       away.kill();
       List<Path> before = away.files(SNAPSHOT);
       WriteAvailability.untilAllTakeWrites(cluster.others(away));
@@ -117,7 +121,7 @@ class PowerCutTest {
       Await.until(
           TimeLimits.HANG,
           () -> reads(away, "large/3", LARGE),
-          () -> "it has the snapshot" + away.tail());
+          () -> "it has the snapshot: " + away.client().get("/v1/agent/ready") + away.tail());
     } finally {
       filesystem.close();
     }
@@ -154,6 +158,23 @@ class PowerCutTest {
             server.client().get("/v1/agent/ready") instanceof Answer.Reply reply
                 && reply.status() == 200,
         () -> "it is ready" + server.tail());
+  }
+
+  /// A server that starts alone answers stale reads only if its disk says that it has once caught
+  /// up (ADR 0613). It writes that a moment after it is ready.
+  private static void awaitRecordedState(Node server) {
+    Await.until(
+        TimeLimits.HANG,
+        () -> server.files(PROGRESS).stream().anyMatch(PowerCutTest::saysCaughtUp),
+        () -> "it records that it has caught up" + server.tail());
+  }
+
+  private static boolean saysCaughtUp(Path progress) {
+    try {
+      return Files.readAllLines(progress).contains("caughtUp=true");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static boolean reads(Node node, String key, String value) {
