@@ -25,6 +25,10 @@ import org.consulkv.testkit.seed.SeededTest;
 /// Three servers share a watch of the activity log (ADR 0920).
 class SharedWatchTest {
   private static final String POSITION = "/v1/kv/" + AlertReceiver.KEYS + "position";
+  private static final String RECOVERY =
+      """
+      {"Node":"alerting","Address":"10.1.0.9","Check":{"Name":"c0","Status":"passing"}}
+      """;
 
   private static final class Alerts {
     final Caller operator;
@@ -300,6 +304,29 @@ class SharedWatchTest {
 
           alerts.assertEachOnce(ofSeconds(60));
           assertThat(alerts.gaps()).isOne();
+        });
+  }
+
+  @SeededTest(runs = 1)
+  void watchesThatStartAfterARestoreReportIt(Gen gen) {
+    run(
+        gen,
+        alerts -> {
+          alerts.fail(1);
+          Bytes snapshot = alerts.operator.require(Request.get("/v1/snapshot")).body();
+          alerts.operator.require(Request.put("/v1/catalog/register", RECOVERY));
+          alerts.receiver.stop();
+          alerts.operator.sleep(ofSeconds(5));
+          alerts.operator.require(Request.put("/v1/snapshot", snapshot));
+
+          var later = new AlertReceiver(alerts.operator.cluster(), "");
+          later.startWatches();
+          alerts.operator.sleep(ofSeconds(60));
+          later.stop();
+
+          assertThat(later.rows())
+              .extracting(row -> row.text("Kind"))
+              .containsExactly("gap", "restore");
         });
   }
 

@@ -463,8 +463,9 @@ public final class AlertWatch {
       return found.afterGap(otherwise, restore, notice.apply("was ahead of the log"));
     }
     if (Math.max(found.after(), found.restore()) < restore) {
-      // A watch that has started after the restore knows only the restored position.
-      long next = known == 0 || restore == restoreAtStart ? restore : known;
+      // A watch that has started after the restore knows only the restored position. The row of the
+      // restore can be a failure too.
+      long next = known == 0 || restore == restoreAtStart ? restore - 1 : known;
       return found.afterGap(next, restore, notice.apply("was restored from a snapshot"));
     }
     return found.after() < known
