@@ -228,8 +228,10 @@ class SupervisionTest {
         rotate
         pkill -STOP -f '^nginx: worker'; await check '*critical*'
         pkill -CONT -f '^nginx: worker'; await check 'passing*passing*'
-        admin kv/k -X PUT -d new -o /dev/null
-        await grep -q bmV3 watch.log; await grep -q 'url=/v1/kv/k ' monitor.log
+        id=$(admin kv/k -X PUT -d new -o /dev/null -w '%header{x-consul-request-id}')
+        line="request_id=$id " # our agent hides URLs from this token
+        [ $KIND = local ] || line='url=/v1/kv/k '
+        await grep -q bmV3 watch.log; await grep -q "$line" monitor.log
         [ $KIND != local ] || await grep -q 'put k .*new' stream.log
         kill $lock $run; status $lock 0; status $run 0
         await unlisted; [ "$(admin session/list)" = '[]' ]
