@@ -23,12 +23,12 @@ TIMEOUT_SECONDS = 180
 
 
 def isolate():
-    """Continues in a network of its own, so that all addresses are the same on every machine."""
+    """Continues with a network and mounts of its own, so that all addresses are the same on every machine."""
     if "RECORDING_ISOLATED" not in os.environ:
         environment = {name: value for name, value in os.environ.items()
                        if not name.startswith("CONSUL_HTTP") and not name.lower().endswith("_proxy")}
         environment["RECORDING_ISOLATED"] = "1"
-        os.execvpe("unshare", ["unshare", "--net", sys.executable, *sys.argv], environment)
+        os.execvpe("unshare", ["unshare", "--net", "--mount", sys.executable, *sys.argv], environment)
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     host, port = TARGET.split(":")
     threading.Thread(target=ThreadingHTTPServer((host, int(port)), Echo).serve_forever, daemon=True).start()
