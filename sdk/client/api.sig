@@ -248,7 +248,7 @@ meth public java.util.concurrent.CompletableFuture<org.consulkv.client.FencedLoc
 meth public long fence()
 meth public void close()
 supr java.lang.Object
-hfds RETRY_DELAY,ended,fence,lost,monitor,session
+hfds RETRY_DELAY,clock,contender,ended,fence,monitor
 
 CLSS public final org.consulkv.client.Kv
 meth public !varargs org.consulkv.client.TxnResult transaction(org.consulkv.client.KvOperation[])
@@ -276,6 +276,7 @@ meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulk
 meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulkv.client.KvOperation>,java.util.List<org.consulkv.client.KvOperation>,java.util.List<org.consulkv.client.KvOperation>)
 meth public org.consulkv.client.Watch stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.KvChanges>)
 meth public org.consulkv.client.Watch watch(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.KvEntry>>)
+meth public org.consulkv.client.Watch watchHealth(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.KvHealth>>)
 meth public org.consulkv.client.Watch watchPrefix(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
 meth public void delete(java.lang.String)
 meth public void deletePrefix(java.lang.String)
@@ -292,6 +293,7 @@ fld public final static org.consulkv.client.KvBinding NONE
 meth public org.consulkv.client.KvBinding andCheck(java.lang.String)
 meth public org.consulkv.client.KvBinding andCheck(java.lang.String,java.lang.String)
 meth public org.consulkv.client.KvBinding deleteAfter(java.time.Duration)
+meth public org.consulkv.client.KvBinding probeFromAgent()
 meth public org.consulkv.client.KvBinding probeFromServers()
 meth public org.consulkv.client.KvBinding withField(java.lang.String,java.lang.Object)
 meth public static org.consulkv.client.KvBinding check(java.lang.String)
@@ -302,7 +304,7 @@ meth public static org.consulkv.client.KvBinding http(java.net.URI,java.time.Dur
 meth public static org.consulkv.client.KvBinding tcp(java.lang.String,java.time.Duration)
 meth public static org.consulkv.client.KvBinding ttl(java.time.Duration)
 supr java.lang.Object
-hfds FEATURE,deleteAfter,fromServers,named,own
+hfds FEATURE,deleteAfter,named,own,probeFrom
 
 CLSS public final org.consulkv.client.KvChanges
 cons public init(long,boolean,java.util.List<org.consulkv.client.KvEntry>,java.util.List<java.lang.String>)
@@ -332,8 +334,11 @@ hfds createIndex,flags,key,modifyIndex,session,value
 
 CLSS public final org.consulkv.client.KvHealth
 cons public init(java.lang.String,org.consulkv.client.KvHealth$Status,java.util.Optional<java.time.Instant>,java.util.List<org.consulkv.client.KvHealth$Check>)
+cons public init(java.lang.String,org.consulkv.client.KvHealth$Status,java.util.Optional<java.time.Instant>,java.util.List<org.consulkv.client.KvHealth$Check>,boolean)
 innr public final static !enum Status
 innr public final static Check
+meth public boolean hasFailed()
+meth public boolean starting()
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
@@ -342,7 +347,7 @@ meth public java.util.List<org.consulkv.client.KvHealth$Check> checks()
 meth public java.util.Optional<java.time.Instant> since()
 meth public org.consulkv.client.KvHealth$Status status()
 supr java.lang.Record
-hfds checks,key,since,status
+hfds checks,key,since,starting,status
 
 CLSS public final static org.consulkv.client.KvHealth$Check
  outer org.consulkv.client.KvHealth
@@ -496,7 +501,7 @@ meth public org.consulkv.client.Locks$Semaphore semaphore(java.lang.String,int)
 meth public org.consulkv.client.Subscription elect(java.lang.String,org.consulkv.client.Locks$LeaderListener)
 meth public org.consulkv.client.Watch watchLeader(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.Locks$Leader>>)
 supr java.lang.Object
-hfds LOCK_DELAY_POLL,background,reads,settings,transport
+hfds RETRIES,background,reads,settings,transport
 hcls Settings
 
 CLSS public final static org.consulkv.client.Locks$Leader
