@@ -46,6 +46,7 @@ final class Deployment implements AutoCloseable {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
   private final Path folder;
+  private final boolean isForUpgrade;
   private final Network network = Network.of(NAMES.size());
   private final List<Node> agents = new ArrayList<>();
   private final Map<Node, Integer> starts = new ConcurrentHashMap<>();
@@ -54,8 +55,9 @@ final class Deployment implements AutoCloseable {
 
   record Token(String accessor, String secret) {}
 
-  private Deployment(Path folder) {
+  private Deployment(Path folder, boolean isForUpgrade) {
     this.folder = folder;
+    this.isForUpgrade = isForUpgrade;
   }
 
   /// Starts the agents, and returns when all of them serve requests and have their tokens.
@@ -64,17 +66,18 @@ final class Deployment implements AutoCloseable {
     return start(folder, false, settings -> settings.running(distribution));
   }
 
-  /// The same with TLS and gossip encryption.
+  /// The same with the previous release, TLS and gossip encryption.
   ///
   /// @param change changes the settings of each agent
-  static Deployment startSecured(Path folder, UnaryOperator<NodeSettings> change) {
-    return start(folder, true, change);
+  static Deployment startForUpgrade(Path folder, UnaryOperator<NodeSettings> change) {
+    return start(folder, true, it -> change.apply(it.running(Distribution.previous())));
   }
 
-  private static Deployment start(Path folder, boolean tls, UnaryOperator<NodeSettings> change) {
-    var deployment = new Deployment(folder);
+  private static Deployment start(
+      Path folder, boolean isForUpgrade, UnaryOperator<NodeSettings> change) {
+    var deployment = new Deployment(folder, isForUpgrade);
     try {
-      deployment.startAgents(tls, change);
+      deployment.startAgents(/* tls= */ isForUpgrade, change);
       return deployment;
     } catch (AssertionError | RuntimeException e) {
       deployment.close();
@@ -145,6 +148,12 @@ final class Deployment implements AutoCloseable {
               enable_token_replication = true tokens { %s } }
             """
                 .formatted(tokens));
+  }
+
+  /// The rules that let a token make the servers probe. Release 2.2 requires another one.
+  String rulesForServerProbes() {
+    String rule = "node \"%s\" { policy = \"write\" }".formatted(VIRTUAL_NODE);
+    return isForUpgrade ? rule + " node_prefix \"server\" { policy = \"write\" }" : rule;
   }
 
   List<Node> agents() {

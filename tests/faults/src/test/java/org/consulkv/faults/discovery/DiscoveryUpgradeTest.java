@@ -70,11 +70,10 @@ class DiscoveryUpgradeTest {
   /// agent that left would be removed from the catalog, with the sessions of the workload. With
   /// faster elections, TLS handshakes on a busy machine would keep the servers without a leader.
   private Deployment start() {
-    return Deployment.startSecured(
+    return Deployment.startForUpgrade(
         folder,
         settings ->
             settings
-                .running(Distribution.previous())
                 .with("leave_on_terminate", "false")
                 .with("performance", "{ raft_multiplier = 5 }")
                 .with("raft_snapshot_threshold", "100")

@@ -140,7 +140,7 @@ final class Instance implements AutoCloseable {
           AGENTLESS_PRESENCE ->
           service;
       case AGENTLESS_PROBED -> service + node;
-      case SERVER_PROBED_KEY -> key + " node \"_agentless\" { policy = \"write\" }";
+      case SERVER_PROBED_KEY -> key + " " + deployment.rulesForServerProbes();
       case PROBED_KEY, HEARTBEAT_KEY, PRESENCE_KEY -> key + node;
     };
   }
