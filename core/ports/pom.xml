@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.consulkv</groupId>
     <artifactId>consul-kv</artifactId>
-    <version>2.3.0</version>
+    <version>3.0.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>consul-kv-ports</artifactId>

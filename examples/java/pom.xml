@@ -15,7 +15,7 @@
       <dependency>
         <groupId>org.consulkv</groupId>
         <artifactId>consul-kv-bom</artifactId>
-        <version>2.3.0</version>
+        <version>3.0.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -104,8 +104,8 @@ public final class StateVersion {
 
   private StateVersion() {}
 
-  /// The latest version that this release supports. Version 5 is that of 2.3.0.
+  /// The latest version that this release supports. Version 6 is that of 3.0.0.
   public static int latest() {
-    return 5;
+    return 6;
   }
 }
