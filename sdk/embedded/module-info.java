@@ -40,6 +40,7 @@ module org.consulkv.embedded {
   requires com.google.protobuf;
   requires com.nimbusds.jose.jwt;
   requires io.netty.codec.compression;
+  requires io.netty.codec.haproxy;
   requires io.netty.codec.http2;
   requires io.netty.internal.tcnative.openssl.linux.aarch_64;
   requires io.netty.internal.tcnative.openssl.linux.x86_64;

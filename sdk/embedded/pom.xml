@@ -147,6 +147,7 @@
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>4.2.7.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId><version>4.2.7.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId><version>4.2.7.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId><version>4.2.7.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>4.2.7.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><version>4.2.7.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>4.2.7.Final</version></artifactItem>
