@@ -32,8 +32,10 @@ final class DemoMachine implements AutoCloseable {
           "…|^\\d\\d:\\d\\d:\\d\\d|(?<=server-)\\d|^\\d+(?= (put|delete) )"
               + "|\\d+(?= ms| of \\d+ failed| failed|s ago)");
 
-  /// These commands are repeated until they match, because a check may be a second behind.
-  private static final Pattern READS_HEALTH = Pattern.compile("^dig |consul health | -passing ");
+  /// These commands are repeated until they match, because a check may be a second behind. A job in
+  /// the background is not.
+  private static final Pattern READS_HEALTH =
+      Pattern.compile("(?s)(^dig |consul health | -passing )(?!.*&$)");
 
   private final Path folder;
   private final Process namespace;
@@ -153,9 +155,9 @@ final class DemoMachine implements AutoCloseable {
       String transcript = ShellExamples.blocks(page, "console");
       assertThat(transcript).startsWith("$ ");
       for (String step : transcript.substring(2).split("\n\\$ ", -1)) {
-        List<String> lines = linesOf(step.replace("\n> ", " "));
-        String command = lines.getFirst();
-        List<String> expected = lines.subList(1, lines.size());
+        String[] commandAndOutput = (step + "\n").split("\n(?!> )", 2);
+        String command = commandAndOutput[0].replace("\n> ", "\n");
+        List<String> expected = linesOf(commandAndOutput[1]);
         long startNanos = System.nanoTime();
         String printed;
         do {
