@@ -42,19 +42,15 @@ nav:
       - Tutorial: guides/tutorial.md
       - Concepts: guides/concepts.md
       - Examples: examples/README.md
-  - Store keys:
-      - Key-value store: guides/kv.md
+  - Core guides:
+      - Keys and transactions: guides/kv.md
       - Watches: guides/watches.md
-      - Locks and leader election: guides/locks.md
-      - Sync keys from files: guides/kv-sync.md
-      - Change configuration safely: guides/safe-changes.md
-  - Discover services:
-      - Service discovery: guides/service-discovery.md
       - Health checks: guides/health-checks.md
-      - Health-checked keys: guides/key-health.md
+      - Service discovery: guides/service-discovery.md
+      - Locks and leader election: guides/locks.md
+      - Guarantees and consistency: guides/guarantees.md
   - Connect applications:
       - Java: guides/jvm.md
-      - Spring Boot configuration: guides/spring-config.md
       - Other languages: guides/languages.md
       - Integrations: guides/integrations.md
   - Deploy:
@@ -64,7 +60,6 @@ nav:
       - Kubernetes: guides/kubernetes.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
-      - Service identity: guides/service-identity.md
       - Migrate from Consul: guides/migration.md
   - Operate:
       - Web interface: guides/web-interface.md
@@ -77,6 +72,12 @@ nav:
       - Activity log and alerts: guides/activity.md
       - Failover and degraded servers: guides/failover.md
       - Stale reads and outages: guides/outage.md
+  - Add-ons:
+      - Sync keys from files: guides/kv-sync.md
+      - Change configuration safely: guides/safe-changes.md
+      - Spring Boot configuration: guides/spring-config.md
+      - Recipes with health-checked keys: guides/key-health.md
+      - Service identity: guides/service-identity.md
   - Look up:
       - Commands and settings:
           - Commands: reference/commands.md
@@ -92,7 +93,7 @@ nav:
           - HTTP errors: reference/errors.md
           - Key-value API: reference/kv.md
           - Stream API: reference/streams.md
-          - Discovery guarantees: reference/discovery.md
+          - Discovery reference: reference/discovery.md
           - Health check reference: reference/health-checks.md
           - Agentless registration: reference/agentless.md
           - Activity log API: reference/activity.md

@@ -8,6 +8,8 @@ const FIRST_RESULTS = {
   "rate limit": "guides/rate-limits/",
   backup: "guides/backup/",
   stale: "guides/outage/",
+  consistency: "guides/guarantees/",
+  "prepared queries": "guides/service-discovery/",
   watch: "guides/watches/",
   downgrade: "guides/upgrade/",
   helm: "guides/kubernetes/",

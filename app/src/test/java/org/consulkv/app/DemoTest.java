@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `consul demo` from the distribution, with the commands of the README and of the tutorial.
+/// The guide to watches needs a terminal too, because its commands print in the background.
 @Timeout(900)
 @ProcessTier
 @EnabledOnOs(OS.LINUX)
@@ -64,6 +65,14 @@ class DemoTest {
     String _ = first.awaitOutput(READY);
 
     second.follow(ShellExamples.page("guides", "tutorial.md"));
+  }
+
+  @Test
+  void theGuideToWatchesPrintsWhatItShows() throws Exception {
+    first.type("consul agent -dev");
+    String _ = first.awaitOutput("Consul agent running!");
+
+    second.follow(ShellExamples.page("guides", "watches.md"));
   }
 
   @Test

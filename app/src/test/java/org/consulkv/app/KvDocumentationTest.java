@@ -22,13 +22,16 @@ class KvDocumentationTest {
     ShellExamples.verify(ShellExamples.page("guides", "kv-sync.md"), "", folder);
   }
 
+  @Test
+  void healthCheckExamplesPrintWhatThePagesSay(@TempDir Path folder) throws Exception {
+    String guide = ShellExamples.page("guides", "health-checks.md");
+    ShellExamples.verify(guide, ShellExamples.page("reference", "key-health.md"), folder);
+  }
+
   /// [ProgramGuidesTest] runs the section on nginx, which is an alternative to that on HAProxy.
   @Test
-  void keyHealthExamplesPrintWhatThePagesSay(@TempDir Path folder) throws Exception {
+  void haproxyFollowsThePassingKeys(@TempDir Path folder) throws Exception {
     String guide = ShellExamples.page("guides", "key-health.md");
-    ShellExamples.verify(
-        guide.replace(ShellExamples.section(guide, "nginx"), ""),
-        ShellExamples.page("reference", "key-health.md"),
-        folder);
+    ShellExamples.verify(guide.replace(ShellExamples.section(guide, "nginx"), ""), "", folder);
   }
 }

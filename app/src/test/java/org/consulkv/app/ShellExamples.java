@@ -19,6 +19,10 @@ import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 
 /// Runs the `console` blocks of a guide in a shell, and compares the output with the page.
+///
+/// A script is faster than a reader. Where it must wait, as for the first result of a check, the
+/// page has the invisible comment `<!-- wait until: COMMAND -->` between two blocks. The script
+/// repeats that command until it succeeds.
 final class ShellExamples {
   private static final String CONSUL =
       "#!/bin/sh\nexec \"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "
@@ -28,6 +32,8 @@ final class ShellExamples {
   /// A code block whose first line is a comment with the name of its file.
   private static final Pattern SOURCE_FILE =
       Pattern.compile("(?s)```\\w+\n((?:#|//) (\\w+\\.\\w+)\n.*?)```");
+
+  private static final Pattern WAIT = Pattern.compile("(?m)^<!-- wait until: (.*) -->$");
 
   private ShellExamples() {}
 
@@ -45,7 +51,7 @@ final class ShellExamples {
     while (source.find()) {
       Files.writeString(shell.resolve(source.group(2)), source.group(1));
     }
-    String page = withFreePorts(guide + continuation);
+    String page = withWaits(withFreePorts(guide + continuation));
     var script = new StringBuilder();
     List<String> expected = new ArrayList<>();
     for (String line : blocks(page, "console").lines().toList()) {
@@ -59,7 +65,7 @@ final class ShellExamples {
     String server =
         "server = true bootstrap = true bind_addr = \"127.0.0.1\" data_dir = \"%s\"\n"
             .formatted(folder.resolve("data"));
-    String settings = blocks(guide, "hcl");
+    String settings = withFreePorts(blocks(guide, "hcl"));
     try (TestAgent agent = new TestAgent(false, server + settings)) {
       Await.until(
           Duration.ofSeconds(60),
@@ -71,6 +77,11 @@ final class ShellExamples {
       assertThat(run(withPortsOf(agent, script.toString()), agent, shell))
           .zipSatisfy(expected, (line, pattern) -> assertThat(line).matches(pattern));
     }
+  }
+
+  private static String withWaits(String page) {
+    return WAIT.matcher(page)
+        .replaceAll("```console\n\\$ until { $1; } >/dev/null 2>&1; do sleep 0.2; done\n```");
   }
 
   private static String withPortsOf(TestAgent agent, String script) {

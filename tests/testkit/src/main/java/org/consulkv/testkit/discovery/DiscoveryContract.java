@@ -3,8 +3,8 @@ package org.consulkv.testkit.discovery;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Points 1 and 2 of `docs/reference/discovery.md`: which instances a lookup must list once the
-/// bound has passed. Every backend has a port of its own, which identifies it in a listing.
+/// Points 1 and 2 of `docs/guides/guarantees.md`: which instances a lookup must list once the bound
+/// has passed. Every backend has a port of its own, which identifies it in a listing.
 public final class DiscoveryContract {
   private DiscoveryContract() {}
 
