@@ -609,9 +609,11 @@ hfds deleted,index,reset,written
 CLSS public final static org.consulkv.client.ServiceChanges$Id
  outer org.consulkv.client.ServiceChanges
 cons public init(java.lang.String,java.lang.String)
+intf java.lang.Comparable<org.consulkv.client.ServiceChanges$Id>
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
+meth public int compareTo(org.consulkv.client.ServiceChanges$Id)
 meth public java.lang.String node()
 meth public java.lang.String serviceId()
 supr java.lang.Record

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.State;
@@ -293,7 +294,7 @@ public final class ConfigLoader {
       SourceSettings sources) {
     public LoadedConfig {
       warnings = List.copyOf(warnings);
-      debugValues = Map.copyOf(debugValues);
+      debugValues = HashTables.copyOf(debugValues);
     }
 
     /// Returns this configuration with those keys of a newer one that declare `reload:` in

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.net.SourceAddress;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
@@ -104,9 +105,15 @@ public final class RpcConnections implements RpcClient {
   /// Destination of a connection.
   ///
   /// @param datacenter the datacenter that the certificate must name; empty for this agent's own
-  private record Peer(InetSocketAddress address, String datacenter, boolean forLargeRequests) {
+  private record Peer(InetSocketAddress address, String datacenter, boolean forLargeRequests)
+      implements Comparable<Peer> {
     Peer(InetSocketAddress address, String datacenter) {
       this(address, datacenter, false);
+    }
+
+    @Override
+    public int compareTo(Peer other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallerRole;
@@ -167,7 +168,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   private void stop(ChannelHandlerContext context) {
     stopped = true;
     dropQueued();
-    Map<Long, OpenCall> unanswered = Map.copyOf(open);
+    Map<Long, OpenCall> unanswered = HashTables.copyOf(open);
     open.clear();
     unanswered.forEach((call, started) -> {
       fail(context, call, new RpcException(Reason.LOST, "the server has stopped"));
@@ -453,7 +454,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     dropQueued();
-    Map<Long, OpenCall> calls = Map.copyOf(open);
+    Map<Long, OpenCall> calls = HashTables.copyOf(open);
     open.clear();
     calls.values().forEach(ServerCallHandler::cancel);
   }

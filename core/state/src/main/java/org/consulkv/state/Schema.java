@@ -1,5 +1,6 @@
 package org.consulkv.state;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,9 +19,16 @@ public final class Schema {
   public Schema(List<Table<?>> tables) {
     this.tables = List.copyOf(tables);
     byName =
-        tables.stream().collect(Collectors.toUnmodifiableMap(Table::name, Function.identity()));
+        tables.stream()
+            .collect(
+                Collectors.collectingAndThen(
+                    Collectors.toMap(Table::name, Function.identity()),
+                    Collections::unmodifiableMap));
     rowTypes =
-        tables.stream().map(table -> table.codec().type()).collect(Collectors.toUnmodifiableSet());
+        tables.stream()
+            .map(table -> table.codec().type())
+            .collect(
+                Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
     for (int i = 0; i < tables.size(); i++) {
       Invariant.check(
           tables.get(i).number() == i,

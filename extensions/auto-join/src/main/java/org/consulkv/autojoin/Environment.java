@@ -3,13 +3,14 @@ package org.consulkv.autojoin;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.collection.HashTables;
 
 /// The environment variables of the process. An empty variable counts as not set.
 final class Environment {
   private final Map<String, String> variables;
 
   Environment(Map<String, String> variables) {
-    this.variables = Map.copyOf(variables);
+    this.variables = HashTables.copyOf(variables);
   }
 
   /// Returns the first of these variables that is set.

@@ -1,6 +1,7 @@
 package org.consulkv.client;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +16,12 @@ import java.util.function.UnaryOperator;
 ///
 /// Threading: thread-safe; each query calls the listener on its own thread.
 record CatalogWatch(List<Watch> queries) implements Watch {
-  private record CheckId(String node, String id) {}
+  private record CheckId(String node, String id) implements Comparable<CheckId> {
+    @Override
+    public int compareTo(CheckId other) {
+      return Comparator.comparing(CheckId::node).thenComparing(CheckId::id).compare(this, other);
+    }
+  }
 
   /// @param target completes a path with the datacenter
   static Watch start(Reads reads, UnaryOperator<String> target, Runnable listener) {
@@ -50,7 +56,7 @@ record CatalogWatch(List<Watch> queries) implements Watch {
   }
 
   private static Set<CheckId> checks(Json list) {
-    return Set.copyOf(
+    return HashCopies.of(
         list.list(check -> new CheckId(check.get("Node").text(), check.get("CheckID").text())));
   }
 

@@ -94,7 +94,7 @@ public final class ConsulClient implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException if a variable has an invalid value
   public static Builder builderFromEnvironment(Map<String, String> variables) {
-    return new Environment(Map.copyOf(variables)).builder();
+    return new Environment(HashCopies.of(variables)).builder();
   }
 
   /// Returns the keys, with transactions and watches. Does not block.

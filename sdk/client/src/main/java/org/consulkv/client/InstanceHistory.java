@@ -31,7 +31,7 @@ record InstanceHistory(
     if (next.equals(listed)) {
       return this;
     }
-    Set<List<Object>> present = new HashSet<>();
+    Set<String> present = new HashSet<>();
     next.forEach(instance -> present.add(identity(instance)));
     List<Departure> recent = new ArrayList<>(departed);
     listed.forEach(instance -> recent.add(new Departure(instance, nowNanos)));
@@ -54,9 +54,10 @@ record InstanceHistory(
             listed, healthy, departed.stream().filter(it -> !down.contains(it.row())).toList());
   }
 
-  private static List<Object> identity(ListedInstance row) {
+  /// Neither a port nor a host contains a space.
+  private static String identity(ListedInstance row) {
     ServiceInstance instance = row.instance();
-    return List.of(instance.id(), instance.host(), instance.port());
+    return instance.port() + " " + instance.host() + " " + instance.id();
   }
 
   /// Returns how much longer the former instances stand in for an empty list; zero if they do not.

@@ -1,5 +1,6 @@
 package org.consulkv.client;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +38,17 @@ final class InstanceSelector {
   private boolean hasList;
 
   /// An id is unique only on one node. An instance that moves to another agent keeps its address.
-  private record Id(String id, String host, int port) {
+  private record Id(String id, String host, int port) implements Comparable<Id> {
     static Id of(ServiceInstance instance) {
       return new Id(instance.id(), instance.host(), instance.port());
+    }
+
+    @Override
+    public int compareTo(Id other) {
+      return Comparator.comparing(Id::id)
+          .thenComparing(Id::host)
+          .thenComparingInt(Id::port)
+          .compare(this, other);
     }
   }
 

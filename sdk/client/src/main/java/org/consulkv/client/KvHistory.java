@@ -2,6 +2,7 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,8 +74,9 @@ public final class KvHistory {
         .stream()
         .filter(author -> !author.getValue().isEmpty())
         .collect(
-            Collectors.toUnmodifiableMap(
-                Map.Entry::getKey, Map.Entry::getValue, (first, same) -> first));
+            Collectors.collectingAndThen(
+                Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, same) -> first),
+                Collections::unmodifiableMap));
   }
 
   private Agents.Response readChanges(String prefix, int limit) {

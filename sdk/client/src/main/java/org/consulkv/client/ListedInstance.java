@@ -1,12 +1,14 @@
 package org.consulkv.client;
 
+import java.util.Comparator;
 import java.util.List;
 
 /// An instance in the list of a balancer, with what is needed to find out why it has left.
 ///
 /// @param node empty for a key
 /// @param hasAgent false if the loss of an agent cannot remove it
-record ListedInstance(ServiceInstance instance, String node, boolean hasAgent) {
+record ListedInstance(ServiceInstance instance, String node, boolean hasAgent)
+    implements Comparable<ListedInstance> {
   private static final String AGENT_CHECK = "serfHealth";
 
   /// @param health an element of `/v1/health/service`
@@ -18,8 +20,8 @@ record ListedInstance(ServiceInstance instance, String node, boolean hasAgent) {
   }
 
   /// Unique in the datacenter.
-  List<String> id() {
-    return List.of(node, instance.id());
+  ServiceChanges.Id id() {
+    return new ServiceChanges.Id(node, instance.id());
   }
 
   /// Whether the checks of an instance or a key show no fault of its own. Those of a key are
@@ -35,5 +37,12 @@ record ListedInstance(ServiceInstance instance, String node, boolean hasAgent) {
 
   private static boolean isOfAgent(Json check) {
     return check.get("CheckID").text().equals(AGENT_CHECK);
+  }
+
+  @Override
+  public int compareTo(ListedInstance other) {
+    return Comparator.comparing(ListedInstance::node)
+        .thenComparing(it -> it.instance().id())
+        .compare(this, other);
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.client;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 
@@ -17,13 +18,18 @@ public record ServiceChanges(
     long index, boolean reset, Map<Id, ServiceInstance> written, Set<Id> deleted) {
   /// Copies the collections.
   public ServiceChanges {
-    written = Map.copyOf(written);
-    deleted = Set.copyOf(deleted);
+    written = HashCopies.of(written);
+    deleted = HashCopies.of(deleted);
   }
 
   /// Identifies an instance in its datacenter.
   ///
   /// @param node the name of its node
   /// @param serviceId its [ServiceInstance#id], which is unique only on that node
-  public record Id(String node, String serviceId) {}
+  public record Id(String node, String serviceId) implements Comparable<Id> {
+    @Override
+    public int compareTo(Id other) {
+      return Comparator.comparing(Id::node).thenComparing(Id::serviceId).compare(this, other);
+    }
+  }
 }

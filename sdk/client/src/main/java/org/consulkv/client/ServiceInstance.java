@@ -51,8 +51,8 @@ public record ServiceInstance(
       throw new IllegalArgumentException("the weight must be from 1 to 65535, not " + weight);
     }
     tags = List.copyOf(tags);
-    meta = Map.copyOf(meta);
-    ports = Map.copyOf(ports);
+    meta = HashCopies.of(meta);
+    ports = HashCopies.of(ports);
   }
 
   /// Returns an instance whose id consists of its name, host and port. If the host is empty, the id

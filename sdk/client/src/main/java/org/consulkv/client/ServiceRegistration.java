@@ -235,7 +235,7 @@ final class ServiceRegistration implements Registration {
     if (sentDefinition && healthy && (!opened || presence.wasRejected())) {
       send(true);
     }
-    for (String former : Set.copyOf(holders)) {
+    for (String former : HashCopies.of(holders)) {
       if (agentless || !former.equals(currentAgent)) {
         leave(former, agentless ? RegistrationMode.LOCAL : RegistrationMode.DEFAULT, LEAVE_TIMEOUT);
         holders.remove(former); // it may be gone for good

@@ -242,7 +242,7 @@ public final class Services {
     if (departed.stream().noneMatch(ListedInstance::hasAgent)) {
       return List.of();
     }
-    Map<List<String>, Json> registered = new HashMap<>();
+    Map<ServiceChanges.Id, Json> registered = new HashMap<>();
     reads
         .getSoon(inDatacenter("/v1/health/service/" + Agents.encode(service)))
         .list(row -> row)

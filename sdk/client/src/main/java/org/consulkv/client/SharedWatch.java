@@ -36,6 +36,7 @@ final class SharedWatch {
   private final Object lifecycle = new Object();
 
   /// By the required tags.
+  @SuppressWarnings("CollidingKeys") // the program chooses the tags
   private final Map<Set<String>, InstanceHistory> histories = new ConcurrentHashMap<>();
 
   private final Map<Runnable, Lease> listeners = new ConcurrentHashMap<>();
@@ -74,7 +75,7 @@ final class SharedWatch {
     long timeoutNanos = Math.min(TimeUnit.NANOSECONDS.convert(idleTimeout), FOREVER_NANOS);
     Lease lease;
     synchronized (lifecycle) {
-      lease = new Lease(Set.copyOf(tags), timeoutNanos == 0 ? FOREVER_NANOS : timeoutNanos);
+      lease = new Lease(HashCopies.of(tags), timeoutNanos == 0 ? FOREVER_NANOS : timeoutNanos);
       lease.use();
     }
     usageChanged.run();

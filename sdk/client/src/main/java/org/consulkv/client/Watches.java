@@ -2,6 +2,8 @@ package org.consulkv.client;
 
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,12 @@ final class Watches {
 
   private Background.@Nullable Task suspender;
 
-  private record Key(String target, Consistency consistency) {}
+  private record Key(String target, Consistency consistency) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      return Comparator.comparing(Key::target).thenComparing(Key::consistency).compare(this, other);
+    }
+  }
 
   /// A list of instances that the agent has.
   ///
@@ -116,7 +123,7 @@ final class Watches {
 
   private void suspendUnused(Background.Task self) {
     long pauseNanos = SharedWatch.FOREVER_NANOS;
-    for (var entry : Map.copyOf(shared).entrySet()) {
+    for (var entry : new HashMap<>(shared).entrySet()) {
       var started = entry.getValue();
       if (started.isDone() && !started.isCompletedExceptionally()) {
         SharedWatch watch = started.join().get();

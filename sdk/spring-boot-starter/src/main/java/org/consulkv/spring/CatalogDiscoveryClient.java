@@ -2,6 +2,7 @@ package org.consulkv.spring;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,7 +174,7 @@ final class CatalogDiscoveryClient
     if (demand == HeartbeatDemand.INSTANCES && !watchingCatalog) {
       watchingCatalog = tryStart(() -> services.watchCatalog(() -> changed.set(true)));
     }
-    Set<String> listed = Set.copyOf(getServices());
+    Set<String> listed = new HashSet<>(getServices());
     lastKnown.keySet().removeIf(service -> watchingNames && !listed.contains(service));
     foundEmpty.retainAll(listed);
     if (demand == HeartbeatDemand.NONE) {

@@ -4,17 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.consulkv.client.ConfigStatus;
@@ -69,7 +70,10 @@ final class ConfigRefresher
   private final ConfigEnvironment environment;
   private final BeanRefresher beans;
   private final List<ImportedKeys> atStart;
+
+  @SuppressWarnings("CollidingKeys") // the program chooses its imports
   private final Map<ConfigImport, ImportedKeys> unwatched = new HashMap<>();
+
   private volatile List<ImportedKeys> accepted;
   private volatile ConfigStatus.@Nullable Refusal refusal;
   private volatile Runnable onStatus = () -> {};
@@ -378,11 +382,14 @@ final class ConfigRefresher
     return imports.stream().flatMap(keys -> keys.resource.layout.prefixes().stream());
   }
 
+  @SuppressWarnings("CollidingKeys") // each table has the entries of one key
   private static List<KvEntry> entries(List<ImportedKeys> imports) {
     return imports.stream()
         .flatMap(keys -> keys.entries().stream())
-        .distinct()
-        .sorted(Comparator.comparing(KvEntry::key))
+        .collect(Collectors.groupingBy(KvEntry::key, TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .flatMap(ofKey -> ofKey.stream().distinct())
         .toList();
   }
 

@@ -1,6 +1,8 @@
 package org.consulkv.spring;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +80,7 @@ final class Translation {
 
   /// Returns the values for our properties, by their full names.
   Map<String, Object> defaults() {
-    return Map.copyOf(defaults);
+    return Collections.unmodifiableMap(new HashMap<>(defaults));
   }
 
   List<String> warnings() {

@@ -45,6 +45,7 @@ class ArchitectureTest {
             "org.consulkv.state..",
             "org.consulkv.ports..",
             "org.consulkv.base.binary",
+            "org.consulkv.base.collection",
             "org.consulkv.base.digest",
             "org.consulkv.base.text..",
             "java.lang..",

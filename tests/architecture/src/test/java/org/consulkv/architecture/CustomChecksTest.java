@@ -98,6 +98,28 @@ class CustomChecksTest {
         """);
   }
 
+  @Test
+  void reportsHashTablesThatAreSlowForCollidingTexts() throws IOException {
+    assertReportsMarkedLines(
+        "CollidingKeys",
+        """
+        record Plain(String text) {}
+        record Numbers(long index, TimeUnit unit) {}
+        record Fast(String a) implements Comparable<Fast> { public int compareTo(Fast o) { return 0; } }
+        record Generic<T>(String a) implements Comparable<Generic<T>> { public int compareTo(Generic<T> o) { return 0; } }
+        Map<String, Plain> texts = new HashMap<>();
+        Set<Fast> ordered = new HashSet<>();
+        Set<Numbers> numbers = Set.copyOf(new HashSet<Numbers>());
+        Set<Plain> plain = new LinkedHashSet<>(); // violation
+        Set<Generic<Long>> generic = new HashSet<>(); // violation
+        Set<List<String>> lists = ConcurrentHashMap.newKeySet(); // violation
+        var copy = Map.copyOf(texts); // violation
+        var copies = Optional.of(ordered).map(Set::copyOf); // violation
+        var once = plain.stream().distinct(); // violation
+        var groups = queue.stream().collect(java.util.stream.Collectors.groupingBy(Plain::new)); // violation
+        """);
+  }
+
   private void assertReportsMarkedLines(String check, String statements) throws IOException {
     Path source = Files.createDirectories(directory.resolve("src/main")).resolve("Sample.java");
     Files.writeString(

@@ -35,7 +35,10 @@ public final class Supervisor implements AutoCloseable {
   private final Map<String, String> environment;
   private final Path directory;
   private final List<Node> nodes;
+
+  @SuppressWarnings("CollidingKeys") // the nodes of the demo are fixed
   private final Map<Node, ChildProcess> processes = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
   public Supervisor(

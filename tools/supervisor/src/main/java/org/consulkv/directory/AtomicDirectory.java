@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileTrees;
 import org.consulkv.base.text.Quoting;
@@ -53,7 +54,12 @@ public final class AtomicDirectory implements AutoCloseable {
   /// A complete set of files, which never changes.
   ///
   /// @param path absolute
-  public record Generation(String version, Path path) {}
+  public record Generation(String version, Path path) implements Comparable<Generation> {
+    @Override
+    public int compareTo(Generation other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   private final Path root;
   private final int fileMode;

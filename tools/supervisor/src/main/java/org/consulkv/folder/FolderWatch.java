@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.directory.Exclusions;
 import org.consulkv.directory.RelativeNames;
@@ -151,7 +152,7 @@ public final class FolderWatch {
     long index = Response.parseIndex(keys.index());
     KeyFiles made = KeyFiles.of(keys, exclusions);
     made.warnings().stream().filter(warning -> !warnings.contains(warning)).forEach(notices);
-    warnings = Set.copyOf(made.warnings());
+    warnings = HashTables.copyOf(made.warnings());
     SortedMap<String, byte[]> files = made.values();
     if (files.isEmpty()) {
       throw new CommandError(

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.OrderedKey;
 
 /// Describes for people what instances have published. Any token that may register an instance can
 /// choose that text, so none of it reaches a terminal with its control characters.
@@ -113,7 +114,7 @@ public final class RolloutText {
     return versions;
   }
 
-  private record Stopped(String prefix, String reason) {
+  private record Stopped(String prefix, String reason) implements Comparable<Stopped> {
     String describe(List<String> waiting) {
       return "The rollout of \""
           + prefix
@@ -121,6 +122,11 @@ public final class RolloutText {
           + listed(waiting)
           + ": "
           + reason;
+    }
+
+    @Override
+    public int compareTo(Stopped other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.rollout.Instance.State;
 import org.jspecify.annotations.Nullable;
@@ -318,7 +319,7 @@ public final class Turn {
   }
 
   private void timeServing(List<Peer> others, long nowNanos) {
-    Map<String, Long> before = Map.copyOf(servingSinceNanos);
+    Map<String, Long> before = HashTables.copyOf(servingSinceNanos);
     servingSinceNanos.clear();
     for (Peer peer : others) {
       if (!peer.judgesItself()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.NetworkFault;
@@ -39,7 +40,7 @@ public final class HttpHandler implements WatchHandler {
       Duration timeout,
       Watcher.ErrorOutput errors) {
     this.requests = requests;
-    this.headers = Map.copyOf(headers);
+    this.headers = HashTables.copyOf(headers);
     this.timeout = timeout;
     this.errors = errors;
   }

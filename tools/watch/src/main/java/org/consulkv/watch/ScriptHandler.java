@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.base.thread.ThreadPool;
@@ -59,7 +60,7 @@ public final class ScriptHandler implements WatchHandler {
       @Nullable Consumer<String> output,
       Duration limit) {
     this.command = List.copyOf(command);
-    this.environment = Map.copyOf(environment);
+    this.environment = HashTables.copyOf(environment);
 
     this.errors = errors;
     this.output = output;

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.routing.acl.TokenRechecks;
 import org.consulkv.routing.operation.Cluster;
@@ -49,9 +50,14 @@ final class ViewTokens implements AutoCloseable {
   private volatile Map<Token, List<Subscription<?>>> viewsOf = Map.of();
 
   /// @param datacenter empty for this one
-  private record Token(String datacenter, Bytes hash) {
+  private record Token(String datacenter, Bytes hash) implements Comparable<Token> {
     static Token of(Subscription<?> view) {
       return new Token(view.key().datacenter(), view.key().tokenHash());
+    }
+
+    @Override
+    public int compareTo(Token other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

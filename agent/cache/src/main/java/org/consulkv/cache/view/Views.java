@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.cache.view.Demand.Level;
 import org.consulkv.cache.view.ViewAnswer.Source;
@@ -116,10 +117,15 @@ public final class Views implements AutoCloseable {
   final ViewHistory selections;
 
   /// @param datacenter empty for this one
-  record Key(Subject<?> subject, String datacenter, Bytes tokenHash) {
+  record Key(Subject<?> subject, String datacenter, Bytes tokenHash) implements Comparable<Key> {
     /// Whether a server of this datacenter may wait for others before it answers.
     boolean mayFailOver() {
       return datacenter.isEmpty() && subject instanceof Action<?> action && action.mayFailOver();
+    }
+
+    @Override
+    public int compareTo(Key other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

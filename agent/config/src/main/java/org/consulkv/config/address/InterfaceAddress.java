@@ -4,6 +4,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Set;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.AddressFormat;
 
 /// An address of a network interface.
@@ -14,7 +15,7 @@ public record InterfaceAddress(
     String name, InetAddress address, int prefixLength, Set<String> flags, boolean defaultRoute) {
 
   public InterfaceAddress {
-    flags = Set.copyOf(flags);
+    flags = HashTables.copyOf(flags);
   }
 
   /// The numeric address, without a scope.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
@@ -69,7 +70,7 @@ public record DnsConfig(
 
   public DnsConfig {
     recursors = List.copyOf(recursors);
-    serviceTtls = Map.copyOf(serviceTtls);
+    serviceTtls = HashTables.copyOf(serviceTtls);
   }
 
   /// @param host evaluates templates in the addresses of recursors

@@ -3,6 +3,7 @@ package org.consulkv.config.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValidation;
 import org.consulkv.config.source.ConfigValues;
@@ -33,7 +34,7 @@ public record HttpConfig(
 
   public HttpConfig {
     blockEndpoints = List.copyOf(blockEndpoints);
-    responseHeaders = Map.copyOf(responseHeaders);
+    responseHeaders = HashTables.copyOf(responseHeaders);
     allowWriteHttpFrom = List.copyOf(allowWriteHttpFrom);
     allowWriteHttpFrom.forEach(
         network -> ConfigValidation.requireNetwork("http_config.allow_write_http_from", network));

@@ -2,6 +2,7 @@ package org.consulkv.config.api;
 
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
 
@@ -18,7 +19,7 @@ public record UiConfig(
   private static final Pattern URL = Pattern.compile("(?i)https?://.+");
 
   public UiConfig {
-    dashboards = Map.copyOf(dashboards);
+    dashboards = HashTables.copyOf(dashboards);
     dashboards.forEach((page, template) -> {
       if (!URL.matcher(template).matches()) {
         throw new ConfigException(

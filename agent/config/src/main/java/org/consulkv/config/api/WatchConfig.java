@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.SecretUrls;
 
 /// One entry of `watches`. An empty string means "not set".
@@ -111,7 +112,7 @@ public record WatchConfig(
         boolean forChat)
         implements Handler {
       public Http {
-        headers = Map.copyOf(headers);
+        headers = HashTables.copyOf(headers);
       }
     }
   }

@@ -7,13 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.base.collection.HashTables;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.Choices;
 
 /// An entry of `retry_join` that finds addresses: `provider=NAME key=value …` or `exec=COMMAND`.
 /// Values may be credentials, so neither [#toString] nor an error contains them.
 ///
 /// @param provider [#EXEC] for a command, which is then the setting of that name
-public record AutoJoinEntry(String provider, Map<String, String> settings) {
+public record AutoJoinEntry(String provider, Map<String, String> settings)
+    implements Comparable<AutoJoinEntry> {
   public static final String AWS = "aws";
   public static final String KUBERNETES = "k8s";
   public static final String EXEC = "exec";
@@ -43,7 +46,7 @@ public record AutoJoinEntry(String provider, Map<String, String> settings) {
   private static final Pattern PROVIDER = Pattern.compile("(^|\\s)provider\\s*=");
 
   public AutoJoinEntry {
-    settings = Map.copyOf(settings);
+    settings = HashTables.copyOf(settings);
   }
 
   /// Returns nothing if the entry is an address.
@@ -135,5 +138,10 @@ public record AutoJoinEntry(String provider, Map<String, String> settings) {
   @Override
   public String toString() {
     return provider.equals(EXEC) ? "exec=" : "provider=" + provider;
+  }
+
+  @Override
+  public int compareTo(AutoJoinEntry other) {
+    return OrderedKey.compare(this, other);
   }
 }

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.source.ConfigException;
@@ -42,7 +43,7 @@ public record NodeConfig(
   private static final int META_VALUE_LENGTH = 512;
 
   public NodeConfig {
-    meta = Map.copyOf(meta);
+    meta = HashTables.copyOf(meta);
   }
 
   public boolean isInPrimaryDatacenter() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.hcl.JsonSyntaxParser;
@@ -49,7 +50,7 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
           "BalanceInboundConnections");
 
   public ProxyDefaults {
-    services = Map.copyOf(services);
+    services = HashTables.copyOf(services);
   }
 
   /// @param entries entries of kinds other than `service-defaults` and `proxy-defaults` are ignored

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.Kind;
@@ -179,7 +180,7 @@ public final class ConfigValues {
 
   /// Returns all paths that were read, including those without a value.
   public Set<String> requestedPaths() {
-    return Set.copyOf(requestedPaths);
+    return HashTables.copyOf(requestedPaths);
   }
 
   private Object value(String path, Kind kind) {

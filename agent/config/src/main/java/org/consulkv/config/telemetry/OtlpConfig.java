@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Map;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.config.source.ConfigValues;
 
 /// The OpenTelemetry collector to which metrics are sent.
@@ -12,7 +13,7 @@ import org.consulkv.config.source.ConfigValues;
 /// @param headers often credentials, so neither [#toString] nor an error contains them
 public record OtlpConfig(String endpoint, Map<String, String> headers, Duration interval) {
   public OtlpConfig {
-    headers = Map.copyOf(headers);
+    headers = HashTables.copyOf(headers);
   }
 
   static OtlpConfig of(ConfigValues values) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.AgentConfig;
@@ -45,7 +47,12 @@ final class BindingFile implements AutoCloseable {
   record Content(String cluster, Set<String> joins, List<Server> servers, List<String> others) {}
 
   /// A server with its gossip address.
-  record Server(String name, Address address) {}
+  record Server(String name, Address address) implements Comparable<Server> {
+    @Override
+    public int compareTo(Server other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   private BindingFile(Optional<Path> path, Executor mayBlock) {
     this.mayBlock = mayBlock;
@@ -67,7 +74,7 @@ final class BindingFile implements AutoCloseable {
             join.addresses().stream(),
             join.discoveries().stream().map(BindingFile::withoutCredentials))
         .map(entry -> HexFormat.of().formatHex(Sha256.of(entry.getBytes(UTF_8)), 0, 8))
-        .collect(Collectors.toUnmodifiableSet());
+        .collect(Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
   }
 
   /// Credentials rotate, and do not select the servers.

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.membership.ServerDirectory;
@@ -69,7 +70,7 @@ final class GossipServerDirectory implements ServerDirectory {
   }
 
   synchronized Map<String, InetSocketAddress> consulServers() {
-    return Map.copyOf(ofConsul);
+    return HashTables.copyOf(ofConsul);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.ServerDirectory;
@@ -349,7 +350,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   private void publish(String id, @Nullable ServerInfo server) {
     Map<String, ServerInfo> changed = new HashMap<>(verified);
     changed.compute(id, (_, _) -> server);
-    verified = Map.copyOf(changed);
+    verified = HashTables.copyOf(changed);
   }
 
   @Override

@@ -18,10 +18,15 @@ public sealed interface CatalogItem {
   }
 
   /// The node, by its name.
-  record OfNode(String id) implements CatalogItem {}
+  record OfNode(String id) implements CatalogItem, Comparable<OfNode> {
+    @Override
+    public int compareTo(OfNode other) {
+      return id.compareTo(other.id);
+    }
+  }
 
   /// A service.
-  record OfService(String id) implements CatalogItem {
+  record OfService(String id) implements CatalogItem, Comparable<OfService> {
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof OfService that && FoldedName.same(id, that.id);
@@ -29,20 +34,31 @@ public sealed interface CatalogItem {
 
     @Override
     public int hashCode() {
-      return FoldedName.of(id).hashCode();
+      return 2 * FoldedName.of(id).hashCode();
+    }
+
+    @Override
+    public int compareTo(OfService other) {
+      return FoldedName.ORDER.compare(id, other.id);
     }
   }
 
   /// A check.
-  record OfCheck(String id) implements CatalogItem {
+  record OfCheck(String id) implements CatalogItem, Comparable<OfCheck> {
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof OfCheck that && FoldedName.same(id, that.id);
     }
 
+    /// Differs from that of any service, because a hash table cannot compare the two classes.
     @Override
     public int hashCode() {
-      return FoldedName.of(id).hashCode();
+      return 2 * FoldedName.of(id).hashCode() + 1;
+    }
+
+    @Override
+    public int compareTo(OfCheck other) {
+      return FoldedName.ORDER.compare(id, other.id);
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.time.Durations;
@@ -276,7 +277,7 @@ public final class CheckResumption implements AutoCloseable {
     saving.close();
     long expires = clock.now().plus(AgentRestarts.LIMIT).getEpochSecond();
     List<Heartbeat> results = new ArrayList<>(unconfirmedResults());
-    Set<String> unconfirmed = Set.copyOf(unconfirmed());
+    Set<String> unconfirmed = HashTables.copyOf(unconfirmed());
     for (LocalCheck local : state.checks()) {
       Check check = local.check();
       // An initial status that is critical says nothing, and must not end a grace period.

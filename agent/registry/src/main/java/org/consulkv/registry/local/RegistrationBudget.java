@@ -2,6 +2,7 @@ package org.consulkv.registry.local;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;
@@ -75,8 +76,14 @@ final class RegistrationBudget {
       admitted.add(CallerId.SYSTEM, bytes(state.services(), state.checks()) - admitted.usedBytes());
       long replaced =
           bytes(
-              services.stream().flatMap(it -> state.service(it.id()).stream()).distinct().toList(),
-              checks.stream().flatMap(it -> state.check(it.id()).stream()).distinct().toList());
+              services.stream()
+                  .flatMap(it -> state.service(it.id()).stream())
+                  .filter(HashTables.distinctBy(LocalService::id))
+                  .toList(),
+              checks.stream()
+                  .flatMap(it -> state.check(it.id()).stream())
+                  .filter(HashTables.distinctBy(LocalCheck::id))
+                  .toList());
       if (bytes > replaced && admitted.usedBytes() - replaced + bytes > limitBytes) {
         throw new ApiException(
             ErrorKind.STORAGE,

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.registry.local.CatalogItem;
@@ -37,12 +38,17 @@ final class SyncRound {
   /// so these do not wait behind a refused registration.
   ///
   /// @param isUrgent false for the registration of a service, or of only the node
-  record Lane(String token, boolean isUrgent) {
+  record Lane(String token, boolean isUrgent) implements Comparable<Lane> {
     static Lane of(SyncStep step) {
       return new Lane(
           step.token(),
           !(step.command() instanceof CatalogCommand.Register register)
               || (register.service().isEmpty() && !register.checks().isEmpty()));
+    }
+
+    @Override
+    public int compareTo(Lane other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.runtime.server;
 
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ServerConditions;
@@ -35,7 +36,7 @@ final class ConditionLog {
   private void changed(ServerCondition now) {
     ServerCondition before = last;
     last = now;
-    Set<String> absent = Set.copyOf(conditions.absent(now));
+    Set<String> absent = HashTables.copyOf(conditions.absent(now));
     if (now.cause() != before.cause() || !absent.equals(lastAbsent)) {
       lastAbsent = absent;
       inOrder.execute(() -> write(before, now));

@@ -2,6 +2,7 @@ package org.consulkv.telemetry.log;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,7 +48,7 @@ final class LogVisibility {
                   "status",
                   "task",
                   "watch_type"))
-          .collect(Collectors.toUnmodifiableSet());
+          .collect(Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
 
   /// These start the id of a key's own check. The key follows, or else the target, which may be its
   /// value.

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.engine.gateway.Charge;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -24,7 +25,7 @@ public final class ServiceCounters {
 
   private final Metrics metrics;
   private final Map<String, Counter> byService = new ConcurrentHashMap<>();
-  private final Map<List<String>, Counter> byTags = new ConcurrentHashMap<>();
+  private final Map<OrderedKey, Counter> byTags = new ConcurrentHashMap<>();
   private final Map<String, Counter> missing = new ConcurrentHashMap<>();
   private final AtomicInteger counters = new AtomicInteger();
 
@@ -71,7 +72,7 @@ public final class ServiceCounters {
             ? CounterMetric.CATALOG_SERVICE_QUERY_TAG
             : CounterMetric.CATALOG_SERVICE_QUERY_TAGS;
     String joined = String.join(",", tags);
-    List<String> key = List.of(service, metric.name(), joined);
+    OrderedKey key = OrderedKey.of(service, metric.name(), joined);
     Counter known = byTags.get(key);
     return known == null ? add(byTags, key, metric, service, joined) : known;
   }

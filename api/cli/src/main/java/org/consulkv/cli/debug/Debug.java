@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.OneAgentCommand;
@@ -92,7 +92,7 @@ public final class Debug extends OneAgentCommand {
     String version =
         client.get("/v1/agent/self").sendOk().object().object("Config").text("Version");
     announce(terminal, version, archive.isOn() ? file : folder, targets);
-    var collector = new DebugCollector(client, folder, Set.copyOf(targets), clock, terminal);
+    var collector = new DebugCollector(client, folder, HashTables.copyOf(targets), clock, terminal);
     try (InterruptHandler interrupts = InterruptHandler.watch(TIME_TO_SAVE)) {
       Files.createDirectories(folder);
       collect(collector, version, interrupts);

@@ -65,7 +65,7 @@ final class AnswerCache {
   }
 
   /// The bytes of a query. The object for look-ups is reused; those in the map do not change.
-  private static final class Key {
+  private static final class Key implements Comparable<Key> {
     private final byte[] bytes;
     private int length;
     private boolean tcp;
@@ -83,6 +83,11 @@ final class AnswerCache {
         sum = 31 * sum + bytes[i];
       }
       hash = sum;
+    }
+
+    @Override
+    public int compareTo(Key other) {
+      return Arrays.compare(bytes, 0, length, other.bytes, 0, other.length);
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.api.HttpConfig;
 import org.consulkv.config.cluster.AddressConfig.UnixSocketConfig;
@@ -38,6 +39,6 @@ public record ListenerConfig(
   public ListenerConfig {
     addresses = List.copyOf(addresses);
     tlsAddresses = List.copyOf(tlsAddresses);
-    responseHeaders = Map.copyOf(responseHeaders);
+    responseHeaders = HashTables.copyOf(responseHeaders);
   }
 }

@@ -11,6 +11,7 @@ import static org.consulkv.http.schema.Parameter.PRETTY;
 import static org.consulkv.http.schema.Parameter.STALE;
 import static org.consulkv.http.schema.Parameter.WAIT;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ public final class QueryParameters {
       Stream.of(Parameter.values())
           .filter(parameter -> !ROUTINE.contains(parameter))
           .map(Parameter::key)
-          .collect(Collectors.toUnmodifiableSet());
+          .collect(Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
 
   /// Only such names are repeated in a header.
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\w.-]{1,40}");

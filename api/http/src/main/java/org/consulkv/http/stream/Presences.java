@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiErrors;
@@ -59,7 +60,7 @@ public final class Presences {
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
   private final ProxyRestarts restarts;
-  private final Map<Object, Subject> subjects = new HashMap<>();
+  private final Map<OrderedKey, Subject> subjects = new HashMap<>();
 
   public Presences(ProxyRestarts restarts) {
     this.restarts = restarts;
@@ -147,7 +148,7 @@ public final class Presences {
     Duration wait = EventStream.heartbeatInterval(request, DEFAULT_WAIT);
     Presence presence;
     synchronized (this) {
-      Subject subject = subjects.computeIfAbsent(check, _ -> new Subject());
+      Subject subject = subjects.computeIfAbsent(new OrderedKey(check), _ -> new Subject());
       presence = new Presence(request, wait, check, subject);
       subject.requests.add(presence);
     }
@@ -173,7 +174,7 @@ public final class Presences {
   public void checkRemoved(Object check) {
     List<Presence> open;
     synchronized (this) {
-      Subject subject = subjects.get(check);
+      Subject subject = subjects.get(new OrderedKey(check));
       open = subject == null ? List.of() : List.copyOf(subject.requests);
     }
     open.forEach(Presence::removed);
@@ -181,7 +182,7 @@ public final class Presences {
 
   /// Records an ordinary heartbeat for a check that this agent runs.
   public synchronized void renewed(Object check) {
-    Subject subject = subjects.get(check);
+    Subject subject = subjects.get(new OrderedKey(check));
     if (subject != null) {
       subject.renewedNanos = restarts.nanos();
     }
@@ -368,7 +369,7 @@ public final class Presences {
       synchronized (Presences.this) {
         subject.requests.remove(this);
         if (subject.requests.isEmpty()) {
-          subjects.remove(check, subject);
+          subjects.remove(new OrderedKey(check), subject);
         }
       }
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.gossip.coordinate.Coordinate;
 import org.consulkv.gossip.serf.KeyOperation;
 import org.consulkv.gossip.serf.Keyring;
@@ -328,7 +329,7 @@ public final class GossipPool implements AutoCloseable {
   /// @throws IllegalArgumentException if the encoded tags are longer than the limit
   public void setTags(Map<String, String> tags) {
     TagCodec.encode(tags);
-    Map<String, String> copy = Map.copyOf(tags);
+    Map<String, String> copy = HashTables.copyOf(tags);
     eventLoop.execute(() -> loop.step(new SerfInput.TagsChanged(copy)));
   }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.gossip.serf.SerfConfig;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
@@ -38,7 +39,7 @@ public record PoolConfig(
     @Nullable Path snapshot,
     boolean rejoinAfterLeave) {
   public PoolConfig {
-    tags = Map.copyOf(tags);
+    tags = HashTables.copyOf(tags);
   }
 
   /// How the keys are used. To encrypt a running pool, its members first get a key, then encrypt

@@ -1,6 +1,7 @@
 package org.consulkv.gossip.serf;
 
 import java.util.Map;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.ProtocolVersions;
 
@@ -14,7 +15,7 @@ public record Member(
     MemberStatus status,
     ProtocolVersions versions) {
   public Member {
-    tags = Map.copyOf(tags);
+    tags = HashTables.copyOf(tags);
   }
 
   Member with(MemberStatus newStatus) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.gossip.swim.Address;
 
 /// The state that a member restores after a restart: the members through which it can rejoin the
@@ -19,7 +20,7 @@ public record SnapshotRecord(
   public static final SnapshotRecord EMPTY = new SnapshotRecord(Map.of(), 0, 0, 0, false);
 
   public SnapshotRecord {
-    alive = Map.copyOf(alive);
+    alive = HashTables.copyOf(alive);
   }
 
   /// Reads lines in the order in which they were written. Skips unknown lines, and an incomplete

@@ -4,13 +4,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.AddressFormat;
 
 /// The address on which a member listens, the same for UDP and TCP.
 ///
 /// @param ip 4 or 16 bytes
 /// @param port 0 to 65535
-public record Address(Bytes ip, int port) {
+public record Address(Bytes ip, int port) implements Comparable<Address> {
   /// @param literal a literal IP address; host names are not resolved
   /// @throws IllegalArgumentException if it is not an IP address
   public static Address of(String literal, int port) {
@@ -44,5 +45,10 @@ public record Address(Bytes ip, int port) {
   @Override
   public String toString() {
     return AddressFormat.hostPort(host(), port);
+  }
+
+  @Override
+  public int compareTo(Address other) {
+    return OrderedKey.compare(this, other);
   }
 }

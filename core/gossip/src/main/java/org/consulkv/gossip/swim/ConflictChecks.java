@@ -3,6 +3,7 @@ package org.consulkv.gossip.swim;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.gossip.swim.SwimEffect.Conflict;
 import org.consulkv.gossip.swim.SwimMessage.Alive;
 
@@ -21,7 +22,12 @@ final class ConflictChecks {
   /// The latest claim of each claimant that is being checked.
   private final Map<Claimant, Alive> claims = new HashMap<>();
 
-  private record Claimant(String name, Address address) {}
+  private record Claimant(String name, Address address) implements Comparable<Claimant> {
+    @Override
+    public int compareTo(Claimant other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   ConflictChecks(SwimContext context, FailureDetector detector) {
     this.context = context;

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.consulkv.base.collection.OrderedKey;
 import org.jspecify.annotations.Nullable;
 
 /// A map that is limited in bytes and in entries. It evicts the oldest entry that was not read
@@ -17,13 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// The entry that is being put, and those that are in use, are never evicted, even beyond the
 /// limits. Ask [#fits] first if a value is optional.
 ///
-/// Threading: thread-safe. [#get] takes no lock and allocates nothing; changes are guarded by its
-/// own monitor.
+/// Threading: thread-safe. [#get] takes no lock; changes are guarded by its own monitor.
 public final class BoundedCache<K, V> {
   private final LongSupplier limitBytes;
   private final int maxEntries;
   private final Predicate<V> isInUse;
-  private final Map<K, Entry<K, V>> byKey = new ConcurrentHashMap<>();
+  private final Map<OrderedKey, Entry<K, V>> byKey = new ConcurrentHashMap<>();
 
   /// The next candidate for eviction is the first.
   private final SequencedSet<Entry<K, V>> order = new LinkedHashSet<>();
@@ -61,7 +61,7 @@ public final class BoundedCache<K, V> {
 
   /// Returns a value, and protects it from the next eviction.
   public @Nullable V get(K key) {
-    Entry<K, V> entry = byKey.get(key);
+    Entry<K, V> entry = byKey.get(new OrderedKey(key));
     if (entry == null) {
       return null;
     }
@@ -74,7 +74,7 @@ public final class BoundedCache<K, V> {
   /// Returns a value, and makes it the last to be evicted. This takes the lock, and gives the exact
   /// order of use to a cache whose evictions are costly.
   public synchronized @Nullable V touch(K key) {
-    Entry<K, V> entry = byKey.get(key);
+    Entry<K, V> entry = byKey.get(new OrderedKey(key));
     if (entry == null) {
       return null;
     }
@@ -84,7 +84,7 @@ public final class BoundedCache<K, V> {
 
   /// Returns a value without protecting it.
   public @Nullable V peek(K key) {
-    Entry<K, V> entry = byKey.get(key);
+    Entry<K, V> entry = byKey.get(new OrderedKey(key));
     return entry == null ? null : entry.value;
   }
 
@@ -99,7 +99,7 @@ public final class BoundedCache<K, V> {
   /// @return the values of other keys that were evicted
   public synchronized List<V> put(K key, V value, long bytes) {
     var added = new Entry<>(key, value, bytes);
-    forget(byKey.put(key, added));
+    forget(byKey.put(new OrderedKey(key), added));
     usedBytes += bytes;
     long limit = limitBytes();
     List<V> evicted = isOver(limit) ? evict(limit) : List.of();
@@ -151,7 +151,7 @@ public final class BoundedCache<K, V> {
   }
 
   public synchronized void remove(K key) {
-    forget(byKey.remove(key));
+    forget(byKey.remove(new OrderedKey(key)));
   }
 
   private void forget(@Nullable Entry<K, V> entry) {

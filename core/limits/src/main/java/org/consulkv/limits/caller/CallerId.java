@@ -1,12 +1,13 @@
 package org.consulkv.limits.caller;
 
+import org.consulkv.base.collection.OrderedKey;
 import org.jspecify.annotations.Nullable;
 
 /// Identifies the caller whose share of a pool or queue a request uses. It contains no secret.
 ///
 /// @param name the accessor, the IP address, or the name of the agent that has forwarded the
 ///   request; empty for a Unix socket, and for the agent itself
-public record CallerId(Kind kind, String name) {
+public record CallerId(Kind kind, String name) implements Comparable<CallerId> {
   /// The agent's own work, such as the duties of the leader.
   public static final CallerId SYSTEM = new CallerId(Kind.SYSTEM, "");
 
@@ -42,5 +43,10 @@ public record CallerId(Kind kind, String name) {
   @Override
   public int hashCode() {
     return name.hashCode();
+  }
+
+  @Override
+  public int compareTo(CallerId other) {
+    return OrderedKey.compare(this, other);
   }
 }

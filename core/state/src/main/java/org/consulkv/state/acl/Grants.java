@@ -1,6 +1,7 @@
 package org.consulkv.state.acl;
 
 import java.util.List;
+import org.consulkv.base.collection.OrderedKey;
 
 /// The permissions of a token or role: links to policies, and identities, which stand for rules
 /// that are derived from a name.
@@ -26,16 +27,27 @@ public record Grants(
   /// Grants the permissions that an agent needs to register its node.
   ///
   /// @param datacenter where it is valid
-  public record NodeIdentity(String name, String datacenter) {}
+  public record NodeIdentity(String name, String datacenter) implements Comparable<NodeIdentity> {
+    @Override
+    public int compareTo(NodeIdentity other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   /// A built-in template of rules.
   ///
   /// @param template its name, such as `builtin/service`
   /// @param name the value of its variable `name`; empty if it has none
   /// @param datacenters where it is valid; empty for everywhere
-  public record TemplatedPolicy(String template, String name, List<String> datacenters) {
+  public record TemplatedPolicy(String template, String name, List<String> datacenters)
+      implements Comparable<TemplatedPolicy> {
     public TemplatedPolicy {
       datacenters = List.copyOf(datacenters);
+    }
+
+    @Override
+    public int compareTo(TemplatedPolicy other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.state.agentless;
 
 import java.util.Optional;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
@@ -14,7 +15,8 @@ import org.consulkv.state.radix.WatchSet;
 /// @param definitionIndex the [AgentlessCheck#index] of the check
 /// @param changeCount see [StatusHistory#count]
 
-public record CheckFailure(String checkId, long definitionIndex, long changeCount) {
+public record CheckFailure(String checkId, long definitionIndex, long changeCount)
+    implements Comparable<CheckFailure> {
   /// Whether the instance of a check is in maintenance mode, which suspends its removal.
   public static boolean isInMaintenance(StateView view, Check check) {
     var id = AgentlessNode.scoped(Check.SERVICE_MAINTENANCE + check.serviceId());
@@ -31,5 +33,10 @@ public record CheckFailure(String checkId, long definitionIndex, long changeCoun
         .filter(AgentlessCheck::reported)
         .map(
             row -> new CheckFailure(check.id(), row.index(), CheckHistory.of(view, check).count()));
+  }
+
+  @Override
+  public int compareTo(CheckFailure other) {
+    return OrderedKey.compare(this, other);
   }
 }

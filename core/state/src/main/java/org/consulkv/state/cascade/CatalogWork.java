@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.agentless.AgentlessNode;
@@ -26,9 +27,9 @@ final class CatalogWork {
   /// By node, then by check. No command on the catalog creates sessions.
   private final Map<FoldedName, Map<FoldedName, List<Session>>> dependents = new HashMap<>();
 
-  private final Set<List<FoldedName>> endedNames = new HashSet<>();
+  private final Set<OrderedKey> endedNames = new HashSet<>();
 
-  private final Set<List<FoldedName>> endedMaintenance = new HashSet<>();
+  private final Set<OrderedKey> endedMaintenance = new HashSet<>();
   private long copiedBytes;
 
   static CatalogWork of(Transaction txn) {
@@ -42,13 +43,14 @@ final class CatalogWork {
 
   /// Returns true at the first call for a name of sessions on a node.
   boolean endsChecksOf(Session session) {
-    return endedNames.add(List.of(FoldedName.of(session.node()), FoldedName.of(session.name())));
+    return endedNames.add(
+        OrderedKey.of(FoldedName.of(session.node()), FoldedName.of(session.name())));
   }
 
   /// Returns true at the first call for the instance or node of a check.
   boolean endsMaintenanceOf(Check check) {
     return endedMaintenance.add(
-        List.of(FoldedName.of(check.node()), FoldedName.of(check.serviceId())));
+        OrderedKey.of(FoldedName.of(check.node()), FoldedName.of(check.serviceId())));
   }
 
   /// Returns the sessions that depend on a check, once. Some may have ended already.

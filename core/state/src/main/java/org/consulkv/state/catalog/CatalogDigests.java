@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -43,7 +44,8 @@ public final class CatalogDigests {
         names += service.tags().size();
         service.kinds().forEach((kind, count) -> kinds.merge(kind, count, Integer::sum));
       }
-      return new Services(version, changes, List.copyOf(all), new Totals(names, Map.copyOf(kinds)));
+      return new Services(
+          version, changes, List.copyOf(all), new Totals(names, HashTables.copyOf(kinds)));
     }
   }
 

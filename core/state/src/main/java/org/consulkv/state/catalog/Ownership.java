@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.Optional;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.query.QueryId;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param node the node's name; empty for [Kind#NODE_ID], [Kind#QUERY] and [Kind#LOCKS]
 /// @param id of the service, check, node, query or session; empty for [Kind#NODE]
 /// @param owner null if the entry does not exist
-public record Ownership(Kind kind, String node, String id, @Nullable String owner) {
+public record Ownership(Kind kind, String node, String id, @Nullable String owner)
+    implements Comparable<Ownership> {
 
   /// The kind of entry.
   public enum Kind {
@@ -79,5 +81,10 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
   /// Whether the entry has the same owner in this state.
   public boolean holdsIn(StateView state) {
     return equals(of(state, kind, node, id));
+  }
+
+  @Override
+  public int compareTo(Ownership other) {
+    return OrderedKey.compare(this, other);
   }
 }

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consulkv.base.collection.HashTables;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 
 /// The facts about the instances of one service that summaries of the whole catalog need. It refers
@@ -25,7 +27,12 @@ public final class ServiceDigest {
   private final int[] addressHashes;
 
   /// @param name as [Service#kind]; empty for an ordinary instance
-  public record Kind(String name, boolean connectNative) {}
+  public record Kind(String name, boolean connectNative) implements Comparable<Kind> {
+    @Override
+    public int compareTo(Kind other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   /// @param all the instances, at least one
   ServiceDigest(List<Service> all) {
@@ -52,7 +59,7 @@ public final class ServiceDigest {
     }
     bySpelling.replaceAll((_, own) -> Collections.unmodifiableSortedSet(own));
     tags = Collections.unmodifiableMap(bySpelling);
-    kinds = Map.copyOf(counts);
+    kinds = HashTables.copyOf(counts);
     destinations = Collections.unmodifiableSet(proxied);
     addressHashes = Arrays.copyOf(hashes, addresses);
     Arrays.sort(addressHashes);

@@ -2,6 +2,7 @@ package org.consulkv.state.configentry;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// A configuration entry.
@@ -36,7 +37,12 @@ public record ConfigEntry(
   }
 
   /// Identifies an entry. The table compares names without case.
-  public record Key(String kind, String name) {}
+  public record Key(String kind, String name) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   /// The rules for failover in the data of a resolver, and their targets. Each may name a service.
   public static List<Fields> failoverReferences(Fields resolver) {

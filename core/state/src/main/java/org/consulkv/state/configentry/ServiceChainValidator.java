@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.configentry.ConfigOutcome.Conflict;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -150,7 +151,13 @@ record ServiceChainValidator(ConfigLookup entries) {
     return List.copyOf(path);
   }
 
-  private record Target(String service, String subset, String datacenter) {}
+  private record Target(String service, String subset, String datacenter)
+      implements Comparable<Target> {
+    @Override
+    public int compareTo(Target other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   private Optional<Conflict> redirectError(String service) {
     Set<Target> path = new LinkedHashSet<>();

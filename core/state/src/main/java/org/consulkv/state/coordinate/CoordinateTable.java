@@ -1,5 +1,6 @@
 package org.consulkv.state.coordinate;
 
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.state.Index;
 import org.consulkv.state.Table;
 
@@ -8,7 +9,12 @@ public final class CoordinateTable {
   private CoordinateTable() {}
 
   /// Identifies a node's coordinate in a network segment.
-  public record InSegment(String node, String segment) {}
+  public record InSegment(String node, String segment) implements Comparable<InSegment> {
+    @Override
+    public int compareTo(InSegment other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   public static final Index<NodeCoordinate, InSegment> NODE =
       Index.unique(

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.PresenceOutput;
 import org.consulkv.state.StateView;
@@ -36,7 +37,8 @@ public record KeyFailure(
     String checkId,
     long changeCount,
     long sinceMillis,
-    Duration minimum) {
+    Duration minimum)
+    implements Comparable<KeyFailure> {
   /// The least time after which a failure that no check has reported deletes a key.
   public static final Duration MIN_UNREPORTED = Duration.ofMinutes(5);
 
@@ -142,5 +144,10 @@ public record KeyFailure(
     Binding.OwnCheck own = binding.own();
     Duration grace = own == null ? Duration.ZERO : own.gracePeriod();
     return Collections.max(List.of(binding.deleteAfter(), minimum.plus(grace)));
+  }
+
+  @Override
+  public int compareTo(KeyFailure other) {
+    return OrderedKey.compare(this, other);
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.state.health;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.StatusHistory;
 
@@ -33,11 +34,17 @@ public record KeyHealth(
   /// @param missing whether the check or its node is not in the catalog, or the key's own check has
   ///   no result yet
   public record CheckState(
-      Role role, String node, String id, StatusHistory history, boolean missing) {
+      Role role, String node, String id, StatusHistory history, boolean missing)
+      implements Comparable<CheckState> {
     /// A status that the API does not define counts as `critical`.
     public String status() {
       String status = history.status();
       return status.equals(Check.PASSING) || status.equals(Check.WARNING) ? status : Check.CRITICAL;
+    }
+
+    @Override
+    public int compareTo(CheckState other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

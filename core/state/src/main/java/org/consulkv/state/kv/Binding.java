@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that decide the health of a key.
@@ -20,9 +21,15 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
   ///
   /// @param onlyService null if the check may belong to any service. Otherwise a check of another
   ///   service counts as missing, because the caller that named it might not be allowed to read it.
-  public record CheckRef(String node, String id, @Nullable String onlyService) {
+  public record CheckRef(String node, String id, @Nullable String onlyService)
+      implements Comparable<CheckRef> {
     public CheckRef(String node, String id) {
       this(node, id, null);
+    }
+
+    @Override
+    public int compareTo(CheckRef other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

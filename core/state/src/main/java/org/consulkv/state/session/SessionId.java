@@ -5,9 +5,10 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 
 /// The id of a session.
-public record SessionId(UUID value) {
+public record SessionId(UUID value) implements Comparable<SessionId> {
 
   /// Consul's error message for text that is not an id.
   public static final String MALFORMED =
@@ -49,5 +50,10 @@ public record SessionId(UUID value) {
   @Override
   public String toString() {
     return text();
+  }
+
+  @Override
+  public int compareTo(SessionId other) {
+    return OrderedKey.compare(this, other);
   }
 }

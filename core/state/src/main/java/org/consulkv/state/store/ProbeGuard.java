@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.state.Change;
 import org.consulkv.state.Command;
@@ -45,7 +46,9 @@ public final class ProbeGuard {
     Transaction.Savepoint before = txn.savepoint();
     Outcome outcome = CommandDispatcher.apply(txn, usage, upload, command);
     Optional<Outcome> refusal =
-        refusal(txn, command instanceof AuthorizedCommand it ? Set.copyOf(it.owners()) : Set.of());
+        refusal(
+            txn,
+            command instanceof AuthorizedCommand it ? HashTables.copyOf(it.owners()) : Set.of());
     if (refusal.isPresent()) {
       txn.rollback(before);
     }

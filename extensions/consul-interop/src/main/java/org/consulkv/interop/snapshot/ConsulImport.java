@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.base.text.FoldedName;
@@ -82,7 +83,7 @@ public final class ConsulImport {
   public record Target(
       Snapshot state, boolean following, Set<String> members, KeyEncryption encryption) {
     public Target {
-      members = Set.copyOf(members);
+      members = HashTables.copyOf(members);
     }
 
     public static Target replacing(Snapshot state, KeyEncryption encryption) {

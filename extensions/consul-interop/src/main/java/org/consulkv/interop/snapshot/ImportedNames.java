@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.log.NameValidator;
@@ -42,7 +43,12 @@ final class ImportedNames {
 
   private final Set<Rule> grants = new LinkedHashSet<>();
 
-  private record Key(String what, List<FoldedName> parts) {}
+  private record Key(String what, List<FoldedName> parts) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   ImportedNames(ConversionReport report) {
     this.report = report;

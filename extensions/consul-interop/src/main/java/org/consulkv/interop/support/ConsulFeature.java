@@ -1,6 +1,7 @@
 package org.consulkv.interop.support;
 
 import java.util.Optional;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.release.ConsulRelease;
 
 /// The features of Consul that can stop working when consul-kv replaces its servers.
@@ -40,7 +41,12 @@ public enum ConsulFeature {
   /// An object that uses a feature.
   ///
   /// @param node empty unless the object is a service
-  public record Use(ConsulFeature feature, String node, String name) {}
+  public record Use(ConsulFeature feature, String node, String name) implements Comparable<Use> {
+    @Override
+    public int compareTo(Use other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   ConsulFeature(String problem, String advice) {
     this.problem = problem;

@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.interop.support.ConsulFeature;
 import org.consulkv.interop.support.ConsulSupport;
@@ -112,7 +115,9 @@ public final class ConsulAgentMonitor implements AutoCloseable {
         .filter(member -> member.ofConsul() && member.status() == ALIVE)
         .collect(
             groupingBy(
-                it -> Map.entry(ConsulSupport.label(build(it)), ConsulSupport.of(build(it)))))
+                it -> Map.entry(ConsulSupport.label(build(it)), ConsulSupport.of(build(it))),
+                () -> new TreeMap<>(Comparator.comparing(OrderedKey::new)),
+                Collectors.toList()))
         .entrySet()
         .stream()
         .map(group ->

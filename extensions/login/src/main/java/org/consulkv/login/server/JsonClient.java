@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.FormEncoding;
@@ -38,7 +39,13 @@ record JsonClient(String certificates) {
   /// token, so concurrent requests to one server share a client. Guarded by its own lock.
   private static final Map<Target, SharedClient> CLIENTS = new HashMap<>();
 
-  private record Target(String scheme, String authority, String certificates) {}
+  private record Target(String scheme, String authority, String certificates)
+      implements Comparable<Target> {
+    @Override
+    public int compareTo(Target other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   private record SharedClient(HttpClient client, AtomicInteger requests) {}
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
@@ -317,14 +318,14 @@ public final class ChainCompiler {
         rule.has("Targets")
             ? rule.objects("Targets")
             : datacenters.stream().map(datacenter -> rule.with("Datacenter", datacenter)).toList();
-    Set<ConfigValue> ids = new LinkedHashSet<>();
+    List<ConfigValue> ids = new ArrayList<>();
     for (Fields reference : references) {
       Target other = resolve(target.with(reference));
       if (!other.equals(target)) {
         ids.add(addTarget(other));
       }
     }
-    return List.copyOf(ids);
+    return ids.stream().filter(HashTables.distinctBy(id -> id)).toList();
   }
 
   /// Returns the target's id.

@@ -2,6 +2,7 @@ package org.consulkv.mesh.configentry;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.mesh.configentry.FieldType.Field;
 import org.consulkv.mesh.configentry.FieldType.ListOf;
 import org.consulkv.mesh.configentry.FieldType.MapOf;
@@ -16,7 +17,12 @@ public final class NewerFields {
   /// A field that the release lacks.
   ///
   /// @param path of the first setting in it, such as `TLS.Incoming.TLSMinVersion` for `TLS`
-  public record Found(String name, String path) {}
+  public record Found(String name, String path) implements Comparable<Found> {
+    @Override
+    public int compareTo(Found other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   private NewerFields() {}
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.discovery.catalog.InstanceJson;
 import org.consulkv.server.discovery.overview.OverviewReads;
@@ -218,7 +219,7 @@ public record Topology(
               names.stream()
                   .flatMap(name ->
                       IntentionQueries.to(context.snapshot(), context.watches(), name).stream())
-                  .distinct()
+                  .filter(HashTables.distinctBy(it -> it))
                   .toList());
     }
 

@@ -28,7 +28,9 @@ public final class TlsContexts {
 
   private record Kind(boolean skipVerify, boolean http2, CheckTls shared) {}
 
+  @SuppressWarnings("CollidingKeys") // has at most four entries
   private final Map<Kind, SslContext> contexts = new ConcurrentHashMap<>();
+
   private final Supplier<CheckTls> shared;
   private final Map<String, String> environment;
 

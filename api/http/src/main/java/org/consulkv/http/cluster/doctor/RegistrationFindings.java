@@ -5,6 +5,7 @@ import static org.consulkv.http.cluster.doctor.Report.Severity.WARNING;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.state.agentless.AgentlessNode;
 
 /// Judges how services register: their conflicts, and the setting `agentless.enabled`.
@@ -16,10 +17,10 @@ record RegistrationFindings(Report report) {
   /// @param sources the conflicts of the agent, and then those of the catalog, which may repeat
   ///   them
   void conflicts(List<Fact> sources) {
-    Set<List<String>> reported = new HashSet<>();
+    Set<OrderedKey> reported = new HashSet<>();
     for (Fact source : sources) {
       for (Fact id : source.objects("Contested")) {
-        if (reported.add(List.of(id.text("Node"), id.text("ServiceID")))) {
+        if (reported.add(OrderedKey.of(id.text("Node"), id.text("ServiceID")))) {
           report.add(
               WARNING,
               Problem.SERVICE_ID_CONTESTED,

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.format.json.FieldOption;
@@ -93,7 +94,7 @@ final class Report {
     if (!known.containsAll(ignored)) {
       throw ApiRequest.badRequest("ignore must be one of: " + String.join(", ", known));
     }
-    this.ignored = Set.copyOf(ignored);
+    this.ignored = HashTables.copyOf(ignored);
   }
 
   void add(Severity severity, Problem problem, String evidence) {

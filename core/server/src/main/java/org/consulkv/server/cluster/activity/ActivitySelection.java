@@ -2,10 +2,10 @@ package org.consulkv.server.cluster.activity;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
@@ -64,7 +64,7 @@ public record ActivitySelection(
 
     /// The node and id of the checks on which the keys depend, and their nodes with the empty id.
     /// Null until they are needed.
-    private @Nullable Set<List<FoldedName>> dependencies;
+    private @Nullable Set<OrderedKey> dependencies;
 
     Test(ReadContext context) {
       this.context = context;
@@ -113,7 +113,7 @@ public record ActivitySelection(
       };
     }
 
-    private Set<List<FoldedName>> dependencies(Key prefix) {
+    private Set<OrderedKey> dependencies(Key prefix) {
       if (dependencies == null) {
         dependencies = new HashSet<>();
         TreeScan<BoundKey> keys =
@@ -126,7 +126,7 @@ public record ActivitySelection(
       return dependencies;
     }
 
-    private static void add(Binding binding, Set<List<FoldedName>> names) {
+    private static void add(Binding binding, Set<OrderedKey> names) {
       for (Binding.CheckRef check : binding.checks()) {
         names.add(name(check.node(), check.id()));
         names.add(name(check.node(), ""));
@@ -137,8 +137,8 @@ public record ActivitySelection(
       }
     }
 
-    private static List<FoldedName> name(String host, String checkId) {
-      return List.of(FoldedName.of(host), FoldedName.of(checkId));
+    private static OrderedKey name(String host, String checkId) {
+      return OrderedKey.of(FoldedName.of(host), FoldedName.of(checkId));
     }
 
     /// Whether the subject is a node, or its own check or maintenance mode.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.discovery.agentless.RecentRegistrations.Subject;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
@@ -153,7 +154,7 @@ public final class AgentlessOperations {
                   state
                       .first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(id), context.watches())
                       .stream())
-              .distinct()
+              .filter(HashTables.distinctBy(it -> it.id()))
               .toList());
     }
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.tls.HostNames;
@@ -30,7 +31,12 @@ public record Duplicate(String service, String address, List<String> nodes) {
     nodes = List.copyOf(nodes);
   }
 
-  private record Key(String service, String address) {}
+  private record Key(String service, String address) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   /// Visits only the instances on the nodes of servers.
   static List<Duplicate> find(StateView state) {

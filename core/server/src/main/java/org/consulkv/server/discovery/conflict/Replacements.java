@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Clock;
 import org.consulkv.state.agentless.AgentlessNode;
@@ -37,7 +38,12 @@ public final class Replacements {
   /// @param lastNanos the time of `last`
   public record Series(Replacement last, long count, long lastNanos, long loggedNanos) {}
 
-  private record Key(FoldedName node, FoldedName id) {}
+  private record Key(FoldedName node, FoldedName id) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      return OrderedKey.compare(this, other);
+    }
+  }
 
   private final Clock clock;
   private final Consumer<Series> log;

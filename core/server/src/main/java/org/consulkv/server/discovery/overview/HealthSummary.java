@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
@@ -162,9 +163,15 @@ public final class HealthSummary {
   /// The instances that a proxy serves, with folded names.
   ///
   /// @param id empty for all instances of the service on the node
-  private record Destination(String node, String service, String id) {
+  private record Destination(String node, String service, String id)
+      implements Comparable<Destination> {
     static Destination of(String node, String service, String id) {
       return new Destination(FoldedName.fold(node), FoldedName.fold(service), FoldedName.fold(id));
+    }
+
+    @Override
+    public int compareTo(Destination other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
@@ -114,7 +115,7 @@ public record ServiceSummary(
     return instances.stream()
         .flatMap(instance -> instance.checks().stream())
         .filter(check -> check.status().equals(status))
-        .map(check -> List.of(check.node(), check.id()))
+        .map(check -> OrderedKey.of(check.node(), check.id()))
         .distinct()
         .count();
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.Clock;
@@ -57,8 +58,7 @@ public final class BlockingQueries {
   private final Account memory;
   private final Account parked;
   private final AtomicLong groupNumbers = new AtomicLong();
-  private final ConcurrentHashMap<BlockingQuery<?>, QueryGroup<?>> groups =
-      new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<OrderedKey, QueryGroup<?>> groups = new ConcurrentHashMap<>();
 
   /// @param snapshots provides the latest state
   /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
@@ -301,11 +301,11 @@ public final class BlockingQueries {
   }
 
   boolean opened(QueryGroup<?> group) {
-    return groups.putIfAbsent(group.query(), group) == null;
+    return groups.putIfAbsent(new OrderedKey(group.query()), group) == null;
   }
 
   void closed(QueryGroup<?> group) {
-    groups.remove(group.query(), group);
+    groups.remove(new OrderedKey(group.query()), group);
     release(group);
   }
 
@@ -320,6 +320,6 @@ public final class BlockingQueries {
 
   @SuppressWarnings("unchecked") // equal queries are records of one type, so they have the same R
   private <R> @Nullable QueryGroup<R> find(BlockingQuery<R> query) {
-    return (QueryGroup<R>) groups.get(query);
+    return (QueryGroup<R>) groups.get(new OrderedKey(query));
   }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Command;
@@ -58,7 +59,7 @@ public final class MemoryGuard {
   ///
   /// @param capacities bytes by node name
   public void others(Map<String, Long> capacities) {
-    others = Map.copyOf(capacities);
+    others = HashTables.copyOf(capacities);
     uncheckedBytes = 0;
   }
 

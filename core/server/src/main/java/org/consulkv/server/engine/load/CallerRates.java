@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.collection.OrderedKey;
 
 /// The recent load of one caller, on one server or summed over several. Rates are per second.
 ///
@@ -38,8 +39,8 @@ public record CallerRates(
 
   /// Adds the rates of equal callers, and sorts them by [#busy], highest first.
   public static List<CallerRates> sum(Collection<CallerRates> parts) {
-    Map<List<String>, CallerRates> sums = new LinkedHashMap<>();
-    parts.forEach(part -> sums.merge(List.of(part.kind, part.name), part, CallerRates::plus));
+    Map<OrderedKey, CallerRates> sums = new LinkedHashMap<>();
+    parts.forEach(part -> sums.merge(OrderedKey.of(part.kind, part.name), part, CallerRates::plus));
     return sums.values().stream().sorted(HEAVIEST_FIRST).toList();
   }
 

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.peer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ public record ClusterMember(
       Map<String, String> serviceMeta,
       int stateVersion) {
     public ServerPart {
-      serviceMeta = Map.copyOf(serviceMeta);
+      serviceMeta = HashTables.copyOf(serviceMeta);
     }
 
     /// A server that has announced no state version.

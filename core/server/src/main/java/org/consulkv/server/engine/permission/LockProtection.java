@@ -2,6 +2,7 @@ package org.consulkv.server.engine.permission;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
@@ -64,7 +65,10 @@ public final class LockProtection {
       return List.of();
     }
     List<Session> foreign =
-        endedBy(command, state).filter(session -> !isCreator(caller, session)).distinct().toList();
+        endedBy(command, state)
+            .filter(session -> !isCreator(caller, session))
+            .filter(HashTables.distinctBy(Session::id))
+            .toList();
     if (!foreign.stream().allMatch(session -> mayWriteLocks(caller, state, session))) {
       caller.require(OPERATOR);
     }

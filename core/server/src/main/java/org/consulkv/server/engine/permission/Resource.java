@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.permission;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -31,7 +32,10 @@ public enum Resource {
 
   private static final Map<String, Resource> BY_WORD =
       Stream.of(values())
-          .collect(Collectors.toUnmodifiableMap(Resource::word, Function.identity()));
+          .collect(
+              Collectors.collectingAndThen(
+                  Collectors.toMap(Resource::word, Function.identity()),
+                  Collections::unmodifiableMap));
 
   private final String word;
   private final boolean named;

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.settings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.kv.Key;
 
@@ -17,8 +18,8 @@ public record HealthThresholds(Map<String, Integer> services, Map<Key, Integer> 
   public HealthThresholds {
     Map<String, Integer> folded = new HashMap<>();
     services.forEach((name, percent) -> folded.put(FoldedName.fold(name), percent));
-    services = Map.copyOf(folded);
-    keyPrefixes = Map.copyOf(keyPrefixes);
+    services = HashTables.copyOf(folded);
+    keyPrefixes = HashTables.copyOf(keyPrefixes);
   }
 
   /// The share of a service or prefix that passes.

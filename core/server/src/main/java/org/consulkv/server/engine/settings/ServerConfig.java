@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.state.StateVersion;
 
@@ -39,9 +40,9 @@ public record ServerConfig(
 
   public ServerConfig {
     requireNonNull(nodeName);
-    taggedAddresses = Map.copyOf(taggedAddresses);
-    nodeMeta = Map.copyOf(nodeMeta);
-    serviceMeta = Map.copyOf(serviceMeta);
+    taggedAddresses = HashTables.copyOf(taggedAddresses);
+    nodeMeta = HashTables.copyOf(nodeMeta);
+    serviceMeta = HashTables.copyOf(serviceMeta);
   }
 
   /// The default settings without access control.

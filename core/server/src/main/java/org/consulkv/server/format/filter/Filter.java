@@ -20,7 +20,7 @@ import org.consulkv.server.format.filter.Expression.Or;
 /// that blocking queries with equal filters are coalesced.
 ///
 /// Threading: immutable, so thread-safe.
-public final class Filter<T> implements Predicate<T> {
+public final class Filter<T> implements Predicate<T>, Comparable<Filter<T>> {
   /// Filters are limited by the time that they occupy a thread, which virtual time cannot show.
   private static final Clock WORK_CLOCK = new SystemClock();
 
@@ -154,6 +154,12 @@ public final class Filter<T> implements Predicate<T> {
   List<T> of(List<T> values, LongSupplier nanoTime) {
     var limit = new TimeLimit(nanoTime);
     return values.stream().filter(value -> limit.test(predicate, value)).toList();
+  }
+
+  /// Orders the blocking queries whose filters have equal hash codes.
+  @Override
+  public int compareTo(Filter<T> other) {
+    return text.compareTo(other.text);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.server.format.filter.Expression.Match;
 import org.consulkv.server.format.filter.Field.FlagField;
 import org.consulkv.server.format.filter.Field.ListField;
@@ -165,7 +166,7 @@ public final class Selectors<T> {
     }
 
     public Selectors<T> build() {
-      return new Selectors<>(Map.copyOf(fields));
+      return new Selectors<>(HashTables.copyOf(fields));
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.server.format.translation;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -95,6 +96,9 @@ public final class DroppedFields {
     return Stream.of(rows)
         .flatMap(
             row -> Stream.of(row.names.split(" ", -1)).map(name -> Map.entry(name, row.verdict)))
-        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+        .collect(
+            Collectors.collectingAndThen(
+                Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue),
+                Collections::unmodifiableMap));
   }
 }

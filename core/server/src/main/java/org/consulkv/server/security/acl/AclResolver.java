@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
@@ -80,7 +81,7 @@ public final class AclResolver {
   /// The parsed rules and compiled authorizers for one version of the policies.
   private static final class Compiled {
     private final Map<AclId, List<Rule>> policies = new ConcurrentHashMap<>();
-    private final Map<Set<Rule>, Authorizer> authorizers = new ConcurrentHashMap<>();
+    private final Map<OrderedKey, Authorizer> authorizers = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final long createdNanos;
 
@@ -270,10 +271,11 @@ public final class AclResolver {
       addPolicies(snapshot, watches, compiled, grants, rules);
       grants.forEach(each -> addIdentities(each, rules));
     });
+    Set<Rule> merged = Authorizer.merge(rules);
     Authorizer authorizer =
         compiled.authorizers.computeIfAbsent(
-            Authorizer.merge(rules),
-            merged -> {
+            new OrderedKey(merged),
+            _ -> {
               Authorizer created = Authorizer.of(merged, settings.allowByDefault());
               compiled.bytes.addAndGet(created.memoryBytes());
               return created;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.Action;
@@ -102,7 +103,7 @@ public final class TokenReads {
           Stream.concat(
                   view.policies().stream(),
                   roles.stream().flatMap(role -> role.policies().stream()))
-              .distinct()
+              .filter(HashTables.distinctBy(Policy::id))
               .toList();
       return new ExpandedToken(view, policies, roles, agent);
     }

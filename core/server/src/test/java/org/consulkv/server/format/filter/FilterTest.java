@@ -199,8 +199,8 @@ class FilterTest {
 
   @Test
   void isEqualToOneWithTheSameText() {
-    assertThat(Filter.parse("Name==a", HOST)).isEqualTo(Filter.parse("Name==a", HOST));
-    assertThat(Filter.parse("Name==a", HOST)).isNotEqualTo(Filter.parse("Name==b", HOST));
+    assertThat((Object) Filter.parse("Name==a", HOST)).isEqualTo(Filter.parse("Name==a", HOST));
+    assertThat((Object) Filter.parse("Name==a", HOST)).isNotEqualTo(Filter.parse("Name==b", HOST));
     assertThat(Filter.parse("", HOST).isEmpty()).isTrue();
   }
 

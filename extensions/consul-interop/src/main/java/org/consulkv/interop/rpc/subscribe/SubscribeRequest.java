@@ -3,6 +3,7 @@ package org.consulkv.interop.rpc.subscribe;
 import java.io.IOException;
 import java.time.Duration;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.server.engine.view.Position;
 import org.consulkv.state.codec.MessageReader;
@@ -34,7 +35,8 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
   /// Everything that determines the events of a subscription.
   ///
   /// @param connect whether it is about the instances through which the mesh reaches the service
-  record Query(String service, boolean connect, String datacenter, String token) {
+  record Query(String service, boolean connect, String datacenter, String token)
+      implements Comparable<Query> {
     /// Encodes a read that any server may answer.
     ///
     /// @param known the position of the view that the reply refers to
@@ -56,6 +58,11 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
     @Override
     public String toString() {
       return "Query[" + service + "]"; // without the token
+    }
+
+    @Override
+    public int compareTo(Query other) {
+      return OrderedKey.compare(this, other);
     }
   }
 

@@ -1,14 +1,14 @@
 package org.consulkv.interop.rpc.transport;
 
-import static java.util.stream.Collectors.toUnmodifiableSet;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.timeout.IdleStateHandler;
+import java.util.Collections;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -53,7 +53,11 @@ public final class ConsulProtocol implements ForeignProtocol {
     this.grpc = grpc;
     this.methods = methods;
     this.snapshots = snapshots;
-    services = methods.names().stream().map(CallFormat::service).collect(toUnmodifiableSet());
+    services =
+        methods.names().stream()
+            .map(CallFormat::service)
+            .collect(
+                Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Invariant;
@@ -81,6 +82,7 @@ public final class Shapes {
 
   /// Parses the table once for each release. Equal shapes are the same object, so that comparing
   /// them is cheap.
+  @SuppressWarnings("CollidingKeys") // the shapes come from our own file
   private static NavigableMap<ConsulRelease, Map<String, Shape>> parseReleases(
       Map<String, String> texts) {
     Set<ConsulRelease> releases = new HashSet<>(Set.of(OLDEST));
@@ -115,7 +117,7 @@ public final class Shapes {
 
   private Map<String, Shape> parseAll() {
     texts.keySet().forEach(this::named);
-    return Map.copyOf(parsed);
+    return HashTables.copyOf(parsed);
   }
 
   private Shape named(String name) {
@@ -177,13 +179,13 @@ public final class Shapes {
           while (!takes(tokens, ")")) {
             knownName(tokens).ifPresent(known::add);
           }
-          names.forEach(name -> values.put(name, Set.copyOf(known)));
+          names.forEach(name -> values.put(name, HashTables.copyOf(known)));
         }
       }
       boolean _ = takes(tokens, ";");
     }
     return new Shape.Struct(
-        Collections.unmodifiableMap(fields), Set.copyOf(hidden), Map.copyOf(values));
+        Collections.unmodifiableMap(fields), HashTables.copyOf(hidden), HashTables.copyOf(values));
   }
 
   /// Reads a name; empty if it is marked with a later release.

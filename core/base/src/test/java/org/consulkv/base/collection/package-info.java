@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.base.collection;
+
+import org.jspecify.annotations.NullMarked;
