@@ -26,9 +26,9 @@ import org.consulkv.checks.result.OutputBuffer;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 
-/// Sends an HTTP request, and compares the response with the [HttpExpectations]. Unless they
-/// include the body, an error after the headers only truncates the output. Each probe uses a new
-/// connection, because it tests whether new clients can connect.
+/// Sends an HTTP request, and compares the response with the [HttpExpectations]. A body that ends
+/// or hangs before its announced end is critical, because the service's clients fail too. Each
+/// probe uses a new connection, because it tests whether new clients can connect.
 public final class HttpProber implements Prober {
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
@@ -170,6 +170,9 @@ public final class HttpProber implements Prober {
     private CheckResult evaluate(
         HttpResponseParser answer, Supplier<Optional<String>> bodyProblem) {
       CheckStatus status = expected.statusOf(answer.status().orElseThrow().code());
+      if (status != CheckStatus.CRITICAL && answer.isIncomplete()) {
+        return result(CheckStatus.CRITICAL, answer, Optional.of("body is incomplete"));
+      }
       if (status != CheckStatus.PASSING) {
         return result(status, answer, expected.statusProblem());
       }
@@ -249,8 +252,8 @@ public final class HttpProber implements Prober {
       return isRedirect ? answer.location() : Optional.empty();
     }
 
-    /// If the service has sent all headers, its status is the result, even if the body is late. A
-    /// check with patterns fails.
+    /// If the service has sent all headers, evaluates what has arrived. A check with patterns
+    /// fails.
     @Override
     public CheckResult timedOut(CheckResult withoutOutput) {
       HttpResponseParser current;

@@ -13,8 +13,8 @@ import org.consulkv.checks.result.OutputBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the response to a health check. As in Consul, it has a status only once the status line
-/// and all headers have arrived and are valid; an error after them only shortens the body. Lines
-/// may end with a single LF, and chunks take precedence over `Content-Length`.
+/// and all headers have arrived and are valid; an error after them shortens the body. Lines may end
+/// with a single LF, and chunks take precedence over `Content-Length`.
 ///
 /// Threading: guarded by its own lock.
 final class HttpResponseParser {
@@ -54,6 +54,8 @@ final class HttpResponseParser {
   private boolean compressed;
   private boolean endsWithConnection;
   private boolean chunked;
+  private boolean hasInvalidChunk;
+  private long bodyBytes;
   private long left = Long.MAX_VALUE; // bytes of the body, or of a chunk
 
   /// @param bodiless whether the response has no body, as for `HEAD`
@@ -106,6 +108,14 @@ final class HttpResponseParser {
     return expecting == Expecting.HEADERS ? Optional.empty() : status;
   }
 
+  /// Whether the body lacks some of its first [BodySample#LIMIT_BYTES] bytes, or its last chunk
+  /// before them. The rest does not count, so that a large download passes. A body with neither a
+  /// length nor chunks may end anywhere.
+  synchronized boolean isIncomplete() {
+    boolean expectsMore = expecting != Expecting.NOTHING && !endsWithConnection;
+    return (expectsMore || hasInvalidChunk) && bodyBytes < BodySample.LIMIT_BYTES;
+  }
+
   /// Whether any part of a response has arrived.
   synchronized boolean hasStarted() {
     return started;
@@ -126,6 +136,7 @@ final class HttpResponseParser {
     ByteBuf part = in.readSlice(length);
     body.write(part);
     left -= length;
+    bodyBytes += length;
     if (compressed) {
       cutSample("is compressed");
     }
@@ -243,6 +254,7 @@ final class HttpResponseParser {
     String size = extension < 0 ? text : text.substring(0, extension);
     Optional<Long> bytes = number(size.strip(), 16);
     if (bytes.isEmpty()) {
+      hasInvalidChunk = true;
       cutSample("is incomplete");
     }
     left = bytes.orElse(0L); // an invalid size ends the body

@@ -101,14 +101,23 @@ class HttpProberTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "HTTP/1.1 200 OK~Content-Length: 100~~short|short",
-        "HTTP/1.1 200 OK~Content-Length: 100~Transfer-Encoding: chunked~~5~short~0~~|short",
-        "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~5~sh|sh",
+        "200 OK~Content-Length: 100~~short|CRITICAL|200 OK (body is incomplete) Output: short",
+        "200 OK~Content-Length: 100~~|CRITICAL|(body is incomplete)",
+        "429 Busy~Content-Length: 100~~short|CRITICAL|(body is incomplete)",
+        "200 OK~Transfer-Encoding: chunked~~5~sh|CRITICAL|(body is incomplete)",
+        "200 OK~Transfer-Encoding: chunked~~2~up~|CRITICAL|(body is incomplete)",
+        "200 OK~Transfer-Encoding: chunked~~2~up~x~|CRITICAL|(body is incomplete)",
+        "200 OK~Content-Length: 100~Transfer-Encoding: chunked~~5~short~0~~|PASSING|Output: short",
+        "200 OK~Content-Length: 999999~~FILL|PASSING|200 OK Output",
+        "204 No Content~Content-Length: 100~~|PASSING|204",
+        "200 OK~~short|PASSING|200 OK Output: short",
       })
-  void passesDespiteErrorsInTheBody(String response, String output) {
-    String url = serve(true, response.replace("~", "\n"));
-    assertThat(get(url))
-        .isEqualTo(CheckResult.passing("HTTP GET " + url + ": 200 OK Output: " + output));
+  void isCriticalIfTheStartOfTheBodyIsIncomplete(
+      String response, CheckStatus status, String output) {
+    String body = response.replace("~", "\n").replace("FILL", "x".repeat(BodySample.LIMIT_BYTES));
+    CheckResult result = get(serve(true, "HTTP/1.1 " + body));
+    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.output()).contains(output);
   }
 
   @Test
@@ -120,20 +129,25 @@ class HttpProberTest {
             CheckResult.critical("Get \"" + url + "\": malformed HTTP response \"SSH-2.0\""));
   }
 
-  @Test
-  void usesTheStatusLineIfTheBodyTimesOut() {
-    String url = serve(false, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf");
+  @ParameterizedTest
+  @CsvSource({
+    "Content-Length: 9~~half, CRITICAL",
+    "Transfer-Encoding: chunked~~4~half~, CRITICAL",
+    "~half, PASSING"
+  })
+  void isCriticalIfABodyHangsBeforeItsAnnouncedEnd(String response, CheckStatus status) {
+    String url = serve(false, "HTTP/1.1 200 OK\n" + response.replace("~", "\n"));
     CheckDefinition check = new CheckDefinitionBuilder().http(url).build();
     Prober prober = probes.prober(check);
     CompletableFuture<CheckResult> result = new CompletableFuture<>();
     Prober.Running running = prober.start(result::complete);
     CheckResult nothing = prober.timedOut(Duration.ofSeconds(1));
-    CheckResult expected = CheckResult.passing("HTTP GET " + url + ": 200 OK Output: half");
 
     Await.until(
         Duration.ofSeconds(20),
-        () -> running.timedOut(nothing).equals(expected),
+        () -> running.timedOut(nothing).output().endsWith("half"),
         () -> "half a body: " + running.timedOut(nothing));
+    assertThat(running.timedOut(nothing).status()).isEqualTo(status);
     assertThat(result).isNotDone();
     running.cancel();
   }
@@ -168,8 +182,8 @@ class HttpProberTest {
         "200 OK~~upFILL|up|''|PASSING|200 OK Output",
         "200 OK~~FILLup|up|''|CRITICAL|(body is longer than 256 KiB, and does not match `up`)",
         "200 OK~~FILLdown|''|down|CRITICAL|(body is longer than 256 KiB, and may match `down`)",
-        "200 OK~Content-Length: 9~~up|up|''|PASSING|Output: up",
-        "200 OK~Content-Length: 9~~up|''|down|CRITICAL|(body is incomplete, and may",
+        "200 OK~Content-Length: 9~~up|up|''|CRITICAL|(body is incomplete)",
+        "200 OK~Content-Length: 9~~up|''|down|CRITICAL|(body is incomplete)",
         "200 OK~Transfer-Encoding: chunked~~2~up~|''|down|CRITICAL|(body is incomplete",
         "200 OK~Transfer-Encoding: chunked~~2~up~x~|''|down|CRITICAL|(body is incomplete",
         "200 OK~X: y|''|down|CRITICAL|unexpected EOF",
