@@ -136,7 +136,8 @@ final class ConsulNameResolver extends NameResolver {
 
   /// After an error, a policy keeps calling its former addresses. A new one has none, and the
   /// channel creates one whenever the name of the policy changes. The last result restores the
-  /// channel's own service config.
+  /// channel's own service config. A channel with `disableServiceConfigLookUp()` ignores these
+  /// configs, and depends on [DefaultPolicyProvider] instead.
   private void dropAddresses(Listener2 listener) {
     for (String policy : List.of(DefaultPolicyProvider.ROUND_ROBIN, DefaultPolicyProvider.NAME)) {
       Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of())));

@@ -12,14 +12,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/// Makes round-robin the default policy of the channels that our resolver serves.
+/// Makes round-robin the default policy of the channels that our resolver serves, and makes gRPC's
+/// two standard policies forget their addresses when the last instance has left.
 ///
 /// A resolver can select a policy only through a service config. That replaces the channel's own
 /// config as a whole, including its retry policy, and no API lets the resolver read it. Without a
 /// config, the channel asks the registry for `pick_first`, and sends all calls to one instance.
 ///
 /// So this provider takes that name in the registry. Any other channel gets the very balancer that
-/// it would have got from the provider before it.
+/// it would have got from the provider before it. A second instance takes the name `round_robin`.
 ///
 /// Threading: thread-safe; the lock of the class guards the registration.
 final class DefaultPolicyProvider extends LoadBalancerProvider {
@@ -33,11 +34,11 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
   /// Marks what round-robin passes on to its children, which may come from the registry too.
   private static final Attributes.Key<Boolean> BALANCED = Attributes.Key.create("consul-kv");
 
-  private final LoadBalancerProvider pickFirst;
+  private final LoadBalancerProvider replaced;
   private final LoadBalancerProvider roundRobin;
 
-  private DefaultPolicyProvider(LoadBalancerProvider pickFirst, LoadBalancerProvider roundRobin) {
-    this.pickFirst = pickFirst;
+  private DefaultPolicyProvider(LoadBalancerProvider replaced, LoadBalancerProvider roundRobin) {
+    this.replaced = replaced;
     this.roundRobin = roundRobin;
   }
 
@@ -50,6 +51,7 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
     LoadBalancerProvider roundRobin = registry.getProvider(ROUND_ROBIN);
     if (pickFirst != null && roundRobin != null && !(pickFirst instanceof DefaultPolicyProvider)) {
       registry.register(new DefaultPolicyProvider(pickFirst, roundRobin));
+      registry.register(new DefaultPolicyProvider(roundRobin, roundRobin));
     }
   }
 
@@ -67,22 +69,22 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
   public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
     return CHANNELS.contains(helper.getSynchronizationContext())
         ? new Balancer(helper)
-        : pickFirst.newLoadBalancer(helper);
+        : replaced.newLoadBalancer(helper);
   }
 
   @Override
   public NameResolver.ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {
-    return pickFirst.parseLoadBalancingPolicyConfig(config);
+    return replaced.parseLoadBalancingPolicyConfig(config);
   }
 
   @Override
   public String getPolicyName() {
-    return NAME;
+    return replaced.getPolicyName();
   }
 
   @Override
   public int getPriority() {
-    return pickFirst.getPriority() + 1;
+    return replaced.getPriority() + 1;
   }
 
   @Override
@@ -101,7 +103,7 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
 
     Balancer(Helper helper) {
       this.helper = helper;
-      delegate = pickFirst.newLoadBalancer(helper);
+      delegate = replaced.newLoadBalancer(helper);
     }
 
     @Override
@@ -109,10 +111,11 @@ final class DefaultPolicyProvider extends LoadBalancerProvider {
       boolean isDefault =
           resolved.getLoadBalancingPolicyConfig() == null
               && resolved.getAttributes().get(BALANCED) == null;
-      if (isDefault != isRoundRobin) {
+      // A policy refuses an empty list, and keeps calling its former addresses. A new one has none.
+      if (isDefault != isRoundRobin || resolved.getAddresses().isEmpty()) {
         isRoundRobin = isDefault;
         delegate.shutdown();
-        delegate = (isDefault ? roundRobin : pickFirst).newLoadBalancer(helper);
+        delegate = (isDefault ? roundRobin : replaced).newLoadBalancer(helper);
       }
       Attributes marked = resolved.getAttributes().toBuilder().set(BALANCED, true).build();
       return delegate.acceptResolvedAddresses(resolved.toBuilder().setAttributes(marked).build());

@@ -9,6 +9,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Registration;
@@ -82,6 +84,8 @@ class ConsulNameResolverTest {
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
 
   private Duration emptyGracePeriod = Duration.ZERO;
+
+  private Consumer<ManagedChannelBuilder<?>> options = builder -> {};
 
   @AfterEach
   void cleanUp() {
@@ -140,6 +144,25 @@ class ConsulNameResolverTest {
 
     both.forEach(Registration::close);
     awaitAnswers(channel, "UNAVAILABLE: the service web has no healthy instance");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pick_first, false", "pick_first, true", "round_robin, false", "round_robin, true"})
+  void dropsTheLastInstanceWithoutTheLookUpOfServiceConfigs(
+      String policy, boolean inConfig, ConsulClient consul) throws IOException {
+    Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of())));
+    options = builder -> builder.disableServiceConfigLookUp().defaultLoadBalancingPolicy(policy);
+    ManagedChannel channel = channel(consul, "consul-kv:///web", inConfig ? config : null);
+    Registration a = serve(consul, "a");
+    awaitAnswers(channel, "a");
+
+    String id = consul.services().healthy("web").get(0).id();
+    consul.request("PUT", "/v1/agent/service/maintenance/" + id + "?enable=true", "");
+    awaitAnswers(channel, "UNAVAILABLE: the service web has no healthy instance");
+
+    a.close();
+    serve(consul, "b");
+    awaitAnswers(channel, "b");
   }
 
   @Test
@@ -244,10 +267,9 @@ class ConsulNameResolverTest {
     var provider = new ConsulNameResolverProvider(consul, emptyGracePeriod);
     NameResolverRegistry.getDefaultRegistry().register(provider);
     cleanup.push(() -> NameResolverRegistry.getDefaultRegistry().deregister(provider));
-    ManagedChannel channel =
-        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
-            .defaultServiceConfig(serviceConfig)
-            .build();
+    var builder = Grpc.newChannelBuilder(target, InsecureChannelCredentials.create());
+    options.accept(builder);
+    ManagedChannel channel = builder.defaultServiceConfig(serviceConfig).build();
     cleanup.push(channel::shutdownNow);
     return channel;
   }
