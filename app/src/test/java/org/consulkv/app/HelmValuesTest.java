@@ -108,6 +108,13 @@ class HelmValuesTest {
     assertThat(helm(1, "template", "--set=" + secret + setting)).contains(message);
   }
 
+  /// Earlier releases ignore `minReadySeconds` for a StatefulSet with the policy `Parallel`.
+  @Test
+  void needsAKubernetesThatWaitsBetweenServers() throws Exception {
+    assertThat(helm(1, "template", "--kube-version=1.33.9")).contains(">=1.34.0-0");
+    assertThat(helm(0, "template", "--kube-version=1.34.0-eks.1")).contains("minReadySeconds: 5");
+  }
+
   @Test
   void aMonitoringLabelReplacesTheChartsOwn() throws Exception {
     String values = "monitoring.serviceMonitor.labels.app\\.kubernetes\\.io/instance=prometheus";
