@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +76,18 @@ class DistributionSmokeIT {
         [ ! -f "$0/aot/trained" ] || cp "$0"/aot/*.aot "$0/aot/trained" aot
         """;
     run("sh", "-c", script, System.getProperty("consul.dist"));
+  }
+
+  @Test
+  void everyUserCanReadTheFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve("consul-kv"))) {
+      for (Path file :
+          files.filter(it -> !it.toString().contains("/consul-kv/aot")).skip(1).toList()) {
+        assertThat(Files.getPosixFilePermissions(file))
+            .as("%s", file)
+            .contains(PosixFilePermission.OTHERS_READ);
+      }
+    }
   }
 
   @Test
