@@ -68,6 +68,17 @@ class CommandTlsTest {
     assertThat(reload(server).status()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {":/missing", "/missing:", "/a::/b", ":"})
+  void doesNotTrustTheWorkingDirectoryForAnEmptyElement(String directories) throws Exception {
+    write("ca.pem", authority.certificatePem());
+    Path bundle = write("other.pem", Identity.selfSigned("other", Identity.CA).certificatePem());
+    variables.addAll(
+        List.of("--chdir=" + folder, "SSL_CERT_FILE=" + bundle, "SSL_CERT_DIR=" + directories));
+
+    assertRefused(server, "unknown authority");
+  }
+
   @Test
   void trustsAnAuthorityOfTheMachineThatIsNotInItsBundle() throws Exception {
     Path bundle = folder.resolve("bundle.pem");

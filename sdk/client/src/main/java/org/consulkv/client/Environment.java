@@ -55,11 +55,15 @@ record Environment(Map<String, String> variables) {
     return builder.tlsVerify(isOn("CONSUL_HTTP_SSL_VERIFY", true));
   }
 
-  /// The files and directories of `SSL_CERT_FILE` and `SSL_CERT_DIR`.
+  /// The files and directories of `SSL_CERT_FILE` and `SSL_CERT_DIR`. An empty element would be the
+  /// working directory.
   List<Path> systemAuthorities() {
     Stream<String> directories =
         get("SSL_CERT_DIR").stream().flatMap(list -> Stream.of(list.split(File.pathSeparator)));
-    return Stream.concat(get("SSL_CERT_FILE").stream(), directories).map(Path::of).toList();
+    return Stream.concat(get("SSL_CERT_FILE").stream(), directories)
+        .filter(path -> !path.isEmpty())
+        .map(Path::of)
+        .toList();
   }
 
   /// Each of these variables replaces only one of the two places of the system's authorities.

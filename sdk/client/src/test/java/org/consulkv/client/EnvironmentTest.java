@@ -55,6 +55,12 @@ class EnvironmentTest {
   }
 
   @Test
+  void ignoresEmptyElementsAmongTheDirectoriesOfAuthorities() {
+    assertThat(new Environment(Map.of("SSL_CERT_DIR", ":/a::/b:")).systemAuthorities())
+        .containsExactly(Path.of("/a"), Path.of("/b"));
+  }
+
+  @Test
   void skipsTheByteOrderMarkOfATokenFileAndNamesAnotherEncoding(@TempDir Path directory)
       throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "\uFEFFsecret\r\n");

@@ -57,7 +57,7 @@ final class JdkLocator {
     // Build servers set variables such as JAVA_HOME_25_X64.
     new TreeMap<>(environment)
         .forEach((name, value) -> {
-          if (name.startsWith("JAVA_HOME")) {
+          if (name.startsWith("JAVA_HOME") && !value.isEmpty()) {
             candidates.add(Path.of(value));
           }
         });

@@ -62,6 +62,10 @@ public final class SourceFiles {
 
   /// Returns a file, or the configuration files of a directory.
   public List<Path> files(Path path) {
+    if (path.toString().isEmpty()) {
+      throw new ConfigException(
+          "the path of a configuration is empty: name a file or a directory, or \".\"");
+    }
     if (!Files.exists(path)) {
       throw new ConfigException(
           String.format(

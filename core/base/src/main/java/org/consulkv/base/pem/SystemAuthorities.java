@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.consulkv.base.file.Pipes;
@@ -89,8 +90,10 @@ public final class SystemAuthorities {
     String bundle = environment.getOrDefault("SSL_CERT_FILE", "");
     String directories = environment.getOrDefault("SSL_CERT_DIR", "");
     List<Path> files = new ArrayList<>(bundle(environment));
-    for (String directory :
-        directories.isEmpty() ? DIRECTORIES : List.of(directories.split(File.pathSeparator, -1))) {
+    // Java takes an empty path for the working directory.
+    List<String> named =
+        Stream.of(directories.split(File.pathSeparator, -1)).filter(it -> !it.isEmpty()).toList();
+    for (String directory : directories.isEmpty() ? DIRECTORIES : named) {
       File[] entries = new File(directory).listFiles(File::isFile);
       for (File entry : entries == null ? new File[0] : entries) {
         files.add(entry.toPath());
