@@ -332,6 +332,7 @@ class ArchitectureTest {
     onlyUsedBy(
         "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
         "state\\.HeapSize|server\\.format\\.json\\.RecordAccess|client\\.RecordBinder"
+            + "|base\\.collection\\.OrderedKey(\\$1)?"
             + "|consensus\\.ratis\\.OpenSegment|testkit\\..*|.*\\.jmh_generated\\..*");
   }
 

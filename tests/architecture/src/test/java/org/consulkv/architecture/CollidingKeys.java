@@ -1,6 +1,7 @@
 package org.consulkv.architecture;
 
 import static com.google.errorprone.BugPattern.SeverityLevel.WARNING;
+import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.BugPattern;
 import com.google.errorprone.VisitorState;
@@ -53,12 +54,12 @@ public final class CollidingKeys extends BugChecker
 
   @Override
   public Description matchMethodInvocation(MethodInvocationTree call, VisitorState state) {
-    return check(call, ASTHelpers.getSymbol(call), ASTHelpers.getType(call), state);
+    return check(call, ASTHelpers.getSymbol(call), requireNonNull(ASTHelpers.getType(call)), state);
   }
 
   @Override
   public Description matchNewClass(NewClassTree call, VisitorState state) {
-    return check(call, ASTHelpers.getSymbol(call), ASTHelpers.getType(call), state);
+    return check(call, ASTHelpers.getSymbol(call), requireNonNull(ASTHelpers.getType(call)), state);
   }
 
   @Override
@@ -129,7 +130,8 @@ public final class CollidingKeys extends BugChecker
       return bound.getTypeArguments().stream()
           .anyMatch(it -> isNamed(it, "Object") || hashesText(it, seen, state));
     }
-    if (!name.startsWith("org.consulkv.") && !symbol.packge().isUnnamed()) {
+    if (!name.startsWith("org.consulkv.")
+        && !ASTHelpers.enclosingPackage(symbol).orElseThrow().isUnnamed()) {
       return CHOSEN.contains(name);
     }
     if (!seen.add(symbol)) {
@@ -141,6 +143,7 @@ public final class CollidingKeys extends BugChecker
     if (symbol.getKind() == ElementKind.RECORD) {
       return symbol.getRecordComponents().stream().anyMatch(it -> hashesText(it.type, seen, state));
     }
-    return symbol.members().findFirst(state.getName("hashCode")) != null;
+    return ASTHelpers.getEnclosedElements(symbol).stream()
+        .anyMatch(it -> it.name.contentEquals("hashCode"));
   }
 }

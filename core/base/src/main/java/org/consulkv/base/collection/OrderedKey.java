@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// parameter, because `HashMap` does not recognize a generic `Comparable`.
 ///
 /// The order has no meaning, except that equal values compare as 0. Other values may do so too,
-/// which costs only time: those that are neither comparable, collections, nor records with the
+/// which costs only time: those that are neither comparable, collections, nor our records with the
 /// generated `equals`. The order uses reflection, but a table asks for it only after collisions.
 public record OrderedKey(Object value) implements Comparable<OrderedKey> {
   private static final ClassValue<List<Method>> ACCESSORS =
@@ -34,13 +34,15 @@ public record OrderedKey(Object value) implements Comparable<OrderedKey> {
         }
       };
 
-  /// The compiler declares the `equals` of a record as final.
-  private static final ClassValue<Boolean> HAS_GENERATED_EQUALS =
+  /// Whether a record is ours and has the generated `equals`, which the compiler declares as final.
+  private static final ClassValue<Boolean> IS_PLAIN_RECORD =
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-          return Stream.of(type.getDeclaredMethods())
-              .anyMatch(it -> it.getName().equals("equals") && Modifier.isFinal(it.getModifiers()));
+          return type.getName().startsWith("org.consulkv.")
+              && Stream.of(type.getDeclaredMethods())
+                  .anyMatch(
+                      it -> it.getName().equals("equals") && Modifier.isFinal(it.getModifiers()));
         }
       };
 
@@ -99,7 +101,7 @@ public record OrderedKey(Object value) implements Comparable<OrderedKey> {
       }
       case Optional<?> optional -> order(optional.orElse(null), ((Optional<?>) other).orElse(null));
       case Comparable<?> comparable -> ((Comparable<Object>) comparable).compareTo(other);
-      case Record fields when HAS_GENERATED_EQUALS.get(one.getClass()) ->
+      case Record fields when IS_PLAIN_RECORD.get(one.getClass()) ->
           compare(fields, (Record) other);
       default -> 0;
     };
