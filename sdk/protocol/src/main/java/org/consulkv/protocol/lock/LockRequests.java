@@ -49,6 +49,12 @@ public final class LockRequests {
           entry.number("ModifyIndex"),
           entry.number("Fence"));
     }
+
+    /// The fencing number of a held lock. Consul stores none, but there any index at which the
+    /// session held the lock has the same order.
+    long token() {
+      return fence > 0 ? fence : modifyIndex;
+    }
   }
 
   /// The result of a read, and the index for waiting for the next change.
@@ -116,35 +122,63 @@ public final class LockRequests {
   /// Sets a key, or deletes it if the value is empty, unless it has changed.
   ///
   /// @param modifyIndex the key's index when it was read; 0 if it did not exist
-  /// @return the key as written, or [Pair#ABSENT] after a deletion; empty if it had changed
-  Optional<Pair> replace(String key, long modifyIndex, String flags, String value) {
-    JsonObject check =
-        modifyIndex == 0
-            ? operation("check-not-exists", key)
-            : operation("check-index", key).put("Index", modifyIndex);
-    JsonObject write =
-        value.isEmpty()
-            ? operation("delete", key)
-            : operation("set", key)
-                .put("Flags", new JsonNumber(flags))
-                .put("Value", Base64.getEncoder().encodeToString(value.getBytes(UTF_8)));
-    Response response = transact(transport.put("/v1/txn"), List.of(check, write));
+  /// @return false if it had changed
+  boolean replace(String key, long modifyIndex, String flags, String value) {
+    JsonObject write = value.isEmpty() ? operation("delete", key) : write("set", key, flags, value);
+    return writeIf(transport.put("/v1/txn"), key, List.of(unchanged(key, modifyIndex), write))
+        .isPresent();
+  }
+
+  /// Sets a key as [#replace] does, and acquires a lock anew in the same transaction. Only an
+  /// acquisition gets a fencing number, and this one is in the order of the key's changes.
+  ///
+  /// @return the lock; empty if the key had changed, or the session has lost the lock
+  Optional<Pair> replaceAndRelock(
+      String key, long modifyIndex, String flags, String value, Held lock) {
+    List<JsonObject> operations =
+        List.of(
+            unchanged(key, modifyIndex),
+            write("set", key, flags, value),
+            operation("check-session", lock.key()).put("Session", lock.session()),
+            write("unlock", lock.key(), flags, lock.value()).put("Session", lock.session()),
+            write("lock", lock.key(), flags, lock.value()).put("Session", lock.session()));
+    return writeIf(transport.put("/v1/txn").param("details", ""), key, operations)
+        .map(keys -> keys.pairs().get(keys.pairs().size() - 1));
+  }
+
+  /// A key that a session has locked.
+  record Held(String key, String session, String value) {}
+
+  private static JsonObject unchanged(String key, long modifyIndex) {
+    return modifyIndex == 0
+        ? operation("check-not-exists", key)
+        : operation("check-index", key).put("Index", modifyIndex);
+  }
+
+  private static JsonObject write(String verb, String key, String flags, String value) {
+    return operation(verb, key)
+        .put("Flags", new JsonNumber(flags))
+        .put("Value", Base64.getEncoder().encodeToString(value.getBytes(UTF_8)));
+  }
+
+  /// Runs a transaction, and returns its results; empty if a check has failed.
+  private Optional<Keys> writeIf(Request request, String key, List<JsonObject> operations) {
+    Response response = transact(request, operations);
     JsonObject result = response.requiredObject();
-    // Only the first operation fails because of another contender.
+    // Only checks fail because of another contender. Writes that follow a lost session fail with
+    // it.
     for (JsonObject error : result.objects("Errors")) {
-      if (error.number("OpIndex") > 0) {
+      String verb = operations.get((int) error.number("OpIndex")).text("Verb");
+      if (verb.equals("check-session")) {
+        break;
+      } else if (!verb.startsWith("check-")) {
         String reason = error.text("What");
         String message = "cannot write " + key + ": " + reason;
         throw transport.unexpected(
             response, ClientError.ofOperation(message, response.status(), reason));
       }
     }
-    if (response.status() != 200) {
-      return Optional.empty();
-    }
-    List<Pair> pairs = results(result).pairs();
-    return Optional.of(
-        value.isEmpty() || pairs.isEmpty() ? Pair.ABSENT : pairs.get(pairs.size() - 1));
+    return response.status() == 200 ? Optional.of(results(result)) : Optional.empty();
   }
 
   private static JsonObject operation(String verb, String key) {

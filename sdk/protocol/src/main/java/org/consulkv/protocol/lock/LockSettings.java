@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeChecks null for the default, with which a failed node ends the session
 /// @param value is written to the keys that it locks
 /// @param isStrict as `consul lock`, which refuses a key that was left with other flags or another
-///   limit, and gets no fencing number for a [Mutex]
+///   limit, and gets no fencing number
 public record LockSettings(
     String name,
     Duration ttl,

@@ -35,12 +35,10 @@ public final class Mutex extends Contender {
     return calls.write(acquire) ? new Attempt(Outcome.HELD, 0) : before;
   }
 
-  /// Consul stores no fencing number. Any index at which this session held the lock has the same
-  /// order.
   private Attempt inspect(Request request) {
     LockRequests.Pair pair = lock(read(calls, request));
     if (pair.session().equals(session().id())) {
-      return new Attempt(Outcome.HELD, pair.fence() > 0 ? pair.fence() : pair.modifyIndex());
+      return new Attempt(Outcome.HELD, pair.token());
     }
     return pair.session().isEmpty() ? Attempt.DELAYED : Attempt.TAKEN;
   }

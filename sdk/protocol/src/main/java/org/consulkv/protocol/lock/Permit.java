@@ -68,11 +68,22 @@ public final class Permit extends Contender {
         return countAlive(keys, sessions) == sessions.size() ? Attempt.TAKEN : Attempt.DELAYED;
       }
       sessions.add(id);
-      Optional<LockRequests.Pair> written = write(calls, holders, limit);
-      if (written.isPresent()) {
-        return new Attempt(Outcome.HELD, written.get().modifyIndex());
+      Optional<Long> fence = enter(holders);
+      if (fence.isPresent()) {
+        return new Attempt(Outcome.HELD, fence.get());
       }
     }
+  }
+
+  /// Writes the list with this contender, and returns its fencing number; empty after a conflict.
+  private Optional<Long> enter(Holders holders) {
+    if (settings.isStrict()) {
+      return write(calls, holders, limit) ? Optional.of(0L) : Optional.empty();
+    }
+    var own = new LockRequests.Held(key(), session().id(), settings.value());
+    return calls
+        .replaceAndRelock(listKey, holders.modifyIndex(), FLAGS, encode(holders, limit), own)
+        .map(LockRequests.Pair::token);
   }
 
   private LockConflict limitConflict(long stored) {
@@ -136,12 +147,15 @@ public final class Permit extends Contender {
   }
 
   /// Deletes a list without holders, so that the next contender can choose another limit.
-  private Optional<LockRequests.Pair> write(LockRequests through, Holders holders, long permits) {
+  private boolean write(LockRequests through, Holders holders, long permits) {
+    String value = holders.sessions().isEmpty() ? "" : encode(holders, permits);
+    return through.replace(listKey, holders.modifyIndex(), FLAGS, value);
+  }
+
+  private static String encode(Holders holders, long permits) {
     JsonObject sessions = new JsonObject();
     holders.sessions().forEach(holder -> sessions.put(holder, true));
-    JsonObject content = new JsonObject().put("Limit", permits).put("Holders", sessions);
-    String value = holders.sessions().isEmpty() ? "" : JsonWriter.compact(content);
-    return through.replace(listKey, holders.modifyIndex(), FLAGS, value);
+    return JsonWriter.compact(new JsonObject().put("Limit", permits).put("Holders", sessions));
   }
 
   @Override
@@ -166,7 +180,7 @@ public final class Permit extends Contender {
       do {
         holders = parse(vital.read(query(vital)));
       } while (holders.sessions().remove(session().id())
-          && write(vital, holders, holders.limit()).isEmpty());
+          && !write(vital, holders, holders.limit()));
       vital.write(vital.delete(key()));
     }
   }
@@ -175,6 +189,6 @@ public final class Permit extends Contender {
   public boolean cleanUp() {
     Holders holders = parse(calls.read(query(calls)));
     return holders.modifyIndex() == 0
-        || (holders.sessions().isEmpty() && write(calls, holders, limit).isPresent());
+        || (holders.sessions().isEmpty() && write(calls, holders, limit));
   }
 }
