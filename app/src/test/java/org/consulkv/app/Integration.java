@@ -25,11 +25,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.testkit.docs.IntegrationsGuide;
 import org.consulkv.testkit.machine.Await;
 
 /// A server that denies by default, and other projects' programs that use it as
-/// docs/guides/integrations.md describes.
+/// docs/guides/integrations.md describes. It was migrated from Consul and then restored, so the
+/// programs see the indexes that these leave.
 ///
 /// Threading: confined to the thread of the test.
 final class Integration implements AutoCloseable {
@@ -62,11 +64,23 @@ final class Integration implements AutoCloseable {
             """
                 .formatted(MANAGEMENT, own, settings));
     await("the server", () -> call("GET", "health/node/node1", ""), it -> it.contains("passing"));
+    MsgWriter ofConsul = new MsgWriter().map(1).text("LastIndex").integer(5_000);
+    Path snapshot = directory.resolve("state.snap");
+    Files.write(snapshot, MigrationSafetyTest.archive(ofConsul.toBytes().toArray()));
+    snapshot("restore", snapshot);
     manage(
         "PUT",
         "acl/token",
         "{'SecretID':'%s','NodeIdentities':[{'NodeName':'node1','Datacenter':'dc1'}]}"
             .formatted(own));
+    await("the node", () -> call("GET", "health/node/node1", ""), it -> it.contains("passing"));
+    snapshot("save", snapshot);
+    snapshot("restore", snapshot);
+  }
+
+  private void snapshot(String command, Path file) {
+    assertThat(agent.consul("snapshot", command, "-token=" + MANAGEMENT, file.toString()))
+        .doesNotMatch("(?s)\\d+ .*");
   }
 
   String address() {

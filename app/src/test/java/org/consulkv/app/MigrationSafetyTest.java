@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.protocol.http.Response;
@@ -141,7 +141,7 @@ class MigrationSafetyTest {
     }
   }
 
-  private static byte[] archive(byte[] state) throws Exception {
+  static byte[] archive(byte[] state) throws IOException {
     var archive = new ByteArrayOutputStream();
     try (var tar = new GZIPOutputStream(archive)) {
       String sums = add(tar, "meta.json", "{}".getBytes(UTF_8)) + add(tar, "state.bin", state);
@@ -152,13 +152,10 @@ class MigrationSafetyTest {
   }
 
   /// Returns the file's line for `SHA256SUMS`.
-  private static String add(OutputStream tar, String name, byte[] content) throws Exception {
+  private static String add(OutputStream tar, String name, byte[] content) throws IOException {
     Tar.writeHeader(tar, name, content.length, 0);
     tar.write(content);
     Tar.writePadding(tar, content.length);
-    return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content))
-        + "  "
-        + name
-        + "\n";
+    return HexFormat.of().formatHex(Sha256.of(content)) + "  " + name + "\n";
   }
 }

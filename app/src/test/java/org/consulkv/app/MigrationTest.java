@@ -206,7 +206,7 @@ class MigrationTest {
               "kv/missing",
               "333",
               "kv/empty?index=5000&wait=30s",
-              "\\d{16}") // the index of the restore
+              "1000346") // the index of the restore
           .forEach((path, index) -> {
             try (Response response = agent.client().withToken(TOKEN).get("/v1/" + path).send()) {
               assertThat(response.header("X-Consul-Index")).as(path).matches(index);

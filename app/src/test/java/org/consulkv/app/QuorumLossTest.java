@@ -43,7 +43,7 @@ class QuorumLossTest {
     assertThat(leader.get("/v1/kv/a?raw")).isEqualTo("200 saved");
     assertThat(leader.get("/v1/session/list")).contains("held");
     // The lost servers may have had later writes, and have given out their indexes.
-    assertThat(leader.get("/v1/kv/b")).containsPattern("\"CreateIndex\": ?\\d{16}\\D");
+    assertThat(leader.get("/v1/kv/b")).containsPattern("\"CreateIndex\": ?1\\d{6}\\D");
     assertThat(TestCluster.voters(leader)).isOne();
     assertThat(cluster.data("s3").resolve("raft/peers.json")).doesNotExist();
 

@@ -53,6 +53,7 @@ import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
@@ -82,6 +83,7 @@ class StoredJsonTest {
           CatalogTables.SERVICE_CHANGES,
           CopyGuard.TABLE,
           ExpiryTables.CLOCK,
+          FenceOffset.TABLE,
           Gap.TABLE,
           HistoryTables.STATUS,
           KvTable.REAPED,

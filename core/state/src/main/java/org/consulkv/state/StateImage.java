@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.state.codec.BlockInput;
@@ -36,7 +36,19 @@ public final class StateImage {
   private static final int TABLE = 2;
   private static final int ROW = 3;
 
-  record Header(int version, long index, long restoreIndex, long purgeIndex, long savedIndex) {}
+  record Header(
+      int version,
+      long index,
+      long restoreIndex,
+      long purgeIndex,
+      long savedIndex,
+      long clockMicros) {}
+
+  /// Where a state continues after a restore or a recovery.
+  ///
+  /// @param clockMicros the leader's time, from which fencing tokens continue; 0 below
+  ///   [StateVersion#FENCE_OFFSET]
+  public record Continuation(long index, long clockMicros) {}
 
   record TableHeader(String name, long lastIndex) {}
 
@@ -45,6 +57,7 @@ public final class StateImage {
   private long restoreIndex;
   private long purgeIndex;
   private long savedIndex;
+  private long clockMicros;
   private final List<TableEdit<?>> tables = new ArrayList<>();
   private final RowHasher hasher = new RowHasher();
   private long hash;
@@ -80,9 +93,14 @@ public final class StateImage {
     return index;
   }
 
-  /// The [#index] before a [#rewrite].
+  /// The [#index] before a conversion or a [#rewrite].
   public long savedIndex() {
     return savedIndex == 0 ? index : savedIndex;
+  }
+
+  /// That of the [Continuation]; 0 unless the file is the result of a [#rewrite].
+  public long clockMicros() {
+    return clockMicros;
   }
 
   long restoreIndex() {
@@ -115,7 +133,7 @@ public final class StateImage {
         new Writer(
             target,
             new Header(
-                snapshot.version(), snapshot.index(), snapshot.restoreIndex(), purgeIndex, 0));
+                snapshot.version(), snapshot.index(), snapshot.restoreIndex(), purgeIndex, 0, 0));
     for (Table<?> table : snapshot.schema().tables()) {
       writer.copy(snapshot, table);
     }
@@ -131,7 +149,13 @@ public final class StateImage {
 
     public Writer(OutputStream target, int version, long index, long restoreIndex)
         throws IOException {
-      this(target, new Header(version, index, restoreIndex, 0, 0));
+      this(target, new Header(version, index, restoreIndex, 0, 0, 0));
+    }
+
+    /// Starts the conversion of a foreign snapshot that was saved at an earlier index.
+    public static Writer converting(OutputStream target, int version, long index, long savedIndex)
+        throws IOException {
+      return new Writer(target, new Header(version, index, 1, 0, savedIndex, 0));
     }
 
     private Writer(OutputStream target, Header first) throws IOException {
@@ -269,6 +293,7 @@ public final class StateImage {
     restoreIndex = header.restoreIndex();
     purgeIndex = header.purgeIndex();
     savedIndex = header.savedIndex();
+    clockMicros = header.clockMicros();
     if (version > StateVersion.latest()) {
       throw new LaterVersionException(
           "the snapshot has state version "
@@ -297,14 +322,14 @@ public final class StateImage {
 
   /// Copies a file, and changes its index and the rows of one table. Other rows are not decoded.
   ///
-  /// @param raise returns the new index, which must not be lower
+  /// @param raise receives the index at which the snapshot was saved. The file's index never falls
   /// @param change must keep the row's key and indexes
   /// @return the number of rows that differ
   /// @throws IOException if the file is damaged or incomplete
   public static <T> long rewrite(
       InputStream source,
       OutputStream target,
-      LongUnaryOperator raise,
+      LongFunction<Continuation> raise,
       Table<T> table,
       UnaryOperator<T> change)
       throws IOException {
@@ -326,16 +351,18 @@ public final class StateImage {
         out.field(ROW, table.codec(), after);
       } else if (in.number() == HEADER) {
         Header saved = SnapshotCodec.readHeader(new MessageReader(in.field()));
-        long raised = raise.applyAsLong(saved.index());
+        long savedIndex = saved.savedIndex() == 0 ? saved.index() : saved.savedIndex();
+        Continuation next = raise.apply(savedIndex);
         out.field(
             HEADER,
             encode(
                 new Header(
                     saved.version(),
-                    raised,
+                    Math.max(saved.index(), next.index()),
                     saved.restoreIndex(),
                     saved.purgeIndex(),
-                    saved.index())));
+                    savedIndex,
+                    next.clockMicros())));
       } else {
         out.field(in.number(), in.field());
       }

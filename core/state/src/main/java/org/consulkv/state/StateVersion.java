@@ -97,6 +97,10 @@ public final class StateVersion {
   /// The activity log has rows for a full store. Since 2.3.0.
   public static final int STORAGE_ACTIVITY = 5;
 
+  /// A restore or a recovery raises fencing tokens by an offset, and keeps indexes small. Since
+  /// 3.0.0.
+  public static final int FENCE_OFFSET = 6;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
   /// versions only load: their logs are replayed, and the leader raises them to this one.

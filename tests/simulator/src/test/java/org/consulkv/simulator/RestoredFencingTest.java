@@ -3,14 +3,22 @@ package org.consulkv.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.protocol.lock.Contender;
+import org.consulkv.protocol.lock.LockRequests;
+import org.consulkv.protocol.lock.LockSettings;
+import org.consulkv.protocol.lock.Mutex;
+import org.consulkv.protocol.lock.Permit;
+import org.consulkv.simulator.client.SimulatedTransport;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.testkit.seed.Gen;
 import org.junit.jupiter.api.Test;
 
 /// Fencing tokens keep rising when new clusters replace each other, and all restore one snapshot.
-/// Each cluster is a simulation of its own, which restores after the previous one has ended.
+/// Indexes stay small. Each cluster is a simulation of its own, which restores after the previous
+/// one has ended.
 class RestoredFencingTest {
   private Bytes snapshot = Bytes.EMPTY;
   private long highestToken;
@@ -55,7 +63,21 @@ class RestoredFencingTest {
                   .header("X-Consul-Fence"));
       assertThat(token).isGreaterThan(highestToken).isLessThan(1L << 53);
       highestToken = token;
+      assertThat(caller.require(Request.get("/v1/kv/lock")).index()).isLessThan(Integer.MAX_VALUE);
       caller.require(Request.put("/v1/kv/lock?release=" + session, ""));
+    }
+    var kv =
+        new LockRequests(
+            new SimulatedTransport(caller, () -> caller.cluster().nodes().getFirst()),
+            LockRequests::sendOnce);
+    var settings =
+        new LockSettings(
+            "client", Duration.ofSeconds(10), Duration.ZERO, "locks", List.of(), "", false);
+    for (Contender contender :
+        List.of(new Mutex(kv, kv, settings, "mutex"), new Permit(kv, kv, settings, "pool", 2))) {
+      long token = contender.renewAndAttempt().fence();
+      assertThat(token).as(contender.key()).isGreaterThan(highestToken).isLessThan(1L << 53);
+      highestToken = token;
     }
     endNanos = caller.world().nowNanos();
   }

@@ -11,7 +11,12 @@ public final class FenceTable {
   private FenceTable() {}
 
   /// @param index the index at which the lock was acquired
-  public record Fence(Key key, long index) {}
+  /// @param offset the [FenceOffset] at that time
+  public record Fence(Key key, long index, long offset) {
+    public long token() {
+      return index + offset;
+    }
+  }
 
   static final Index<Fence, Key> ID = Index.unique("id", Fence::key, Key::encoded);
 

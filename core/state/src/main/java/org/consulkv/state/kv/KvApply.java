@@ -183,7 +183,8 @@ public final class KvApply {
     }
     ExpiryApply.removeDeadline(txn, lock.key());
     if (holder == null || KvQueries.fence(txn, lock.key()) == 0) {
-      txn.put(FenceTable.TABLE, new FenceTable.Fence(lock.key(), txn.index()));
+      long offset = FenceOffset.of(txn).offset();
+      txn.put(FenceTable.TABLE, new FenceTable.Fence(lock.key(), txn.index(), offset));
     }
     return write(txn, old, lock.key(), lock.value(), lock.flags(), lockIndex, session.get());
   }

@@ -116,7 +116,7 @@ public final class KvQueries {
 
   /// The fencing number of a key's lock; 0 if it has none.
   public static long fence(StateView view, Key key) {
-    return view.first(FenceTable.ID, key, WatchSet.NONE).map(FenceTable.Fence::index).orElse(0L);
+    return view.first(FenceTable.ID, key, WatchSet.NONE).map(FenceTable.Fence::token).orElse(0L);
   }
 
   /// The remaining time of the key that expires first; empty if no key has a TTL.

@@ -9,6 +9,7 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.cascade.RestoreActivity;
+import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.restore.RestoreCommand.Begin;
 import org.consulkv.state.restore.RestoreCommand.Chunk;
 import org.consulkv.state.restore.RestoreCommand.Commit;
@@ -41,11 +42,33 @@ public final class RestoreApply {
       }
       case Commit commit when part(txn, commit.upload(), -1).isEmpty() -> NOT_STARTED;
       case Commit commit -> replace(txn, decoder, commit);
-      case RestoreCommand.Jump jump -> {
-        txn.skipTo(jump.index());
-        yield new RestoreOutcome.Staged();
-      }
+      case RestoreCommand.Jump jump -> jump(txn, jump);
     };
+  }
+
+  private static Outcome jump(Transaction txn, RestoreCommand.Jump jump) {
+    long highestToken = FenceOffset.of(txn).tokenAt(txn.index());
+    txn.skipTo(jump.index());
+    if (jump.clockMicros() != 0) {
+      long token = FenceOffset.afterLostHistory(highestToken, jump.clockMicros());
+      FenceOffset.continueAt(txn, token, jump.cluster());
+    }
+    return new RestoreOutcome.Staged();
+  }
+
+  /// Replaces the state. The next fencing token exceeds those of both states.
+  private static void restore(Transaction txn, StateImage image) {
+    FenceOffset own = FenceOffset.of(txn);
+    long ownToken = own.tokenAt(txn.index());
+    RestoreActivity.restore(txn, image);
+    if (image.clockMicros() != 0) {
+      long savedToken = FenceOffset.of(txn).tokenAt(image.savedIndex());
+      long token =
+          savedToken < ownToken
+              ? Math.max(ownToken, image.clockMicros())
+              : FenceOffset.afterLostHistory(savedToken, image.clockMicros());
+      FenceOffset.continueAt(txn, token, own.recoveredCluster());
+    }
   }
 
   private static Optional<Part> part(Transaction txn, long upload, long sequence) {
@@ -90,7 +113,7 @@ public final class RestoreApply {
     try {
       StateImage image = decoder.finish(txn.schema(), parts);
       boolean replacesCopy = CopyGuard.hasCopy(txn);
-      RestoreActivity.restore(txn, image);
+      restore(txn, image);
       if (copy != null || replacesCopy) {
         CopyGuard.reset(txn, copy == null ? List.of("all tables") : List.of());
       }

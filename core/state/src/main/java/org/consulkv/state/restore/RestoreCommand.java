@@ -33,10 +33,14 @@ public sealed interface RestoreCommand extends Command {
 
   /// Skips to an index, unless the state has reached it. It is the first command after a recovery,
   /// which restores the state of one server.
-  record Jump(long index) implements RestoreCommand {
+  ///
+  /// @param clockMicros the leader's time, from which fencing tokens continue; 0 if the index
+  ///   itself is that time, as in state version 5
+  /// @param cluster the identity that the recovery has given the cluster
+  record Jump(long index, long clockMicros, String cluster) implements RestoreCommand {
     @Override
     public int requiredVersion() {
-      return StateVersion.INDEX_JUMPS;
+      return clockMicros == 0 ? StateVersion.INDEX_JUMPS : StateVersion.FENCE_OFFSET;
     }
   }
 

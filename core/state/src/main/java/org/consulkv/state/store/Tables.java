@@ -21,6 +21,7 @@ import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
@@ -76,7 +77,8 @@ public final class Tables {
               Activity.TABLE,
               ActivityStatus.TABLE,
               Claim.TABLE,
-              Dismissal.TABLE));
+              Dismissal.TABLE,
+              FenceOffset.TABLE));
 
   private Tables() {}
 }

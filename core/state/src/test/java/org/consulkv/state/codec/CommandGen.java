@@ -55,7 +55,7 @@ public final class CommandGen {
                 gen.list(3, () -> check(gen))),
         () -> new CoordinateCommand.Update(gen.list(3, () -> coordinate(gen))),
         () -> new RestoreCommand.Begin(gen.number() >>> 1),
-        () -> new RestoreCommand.Jump(gen.below(9)),
+        () -> new RestoreCommand.Jump(gen.below(9), gen.below(9), "a/1"),
         () -> new RestoreCommand.Chunk(gen.number() >>> 1, gen.below(9), gen.bytes(2_000)),
         () -> new RestoreCommand.Commit(gen.number() >>> 1, gen.below(9), null),
         () ->

@@ -47,6 +47,7 @@ import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
@@ -78,6 +79,7 @@ public final class ConsulExport {
           CheckDependent.TABLE,
           Claim.TABLE,
           Dismissal.TABLE,
+          FenceOffset.TABLE,
           KvTable.REAPED,
           ReapedFolders.TABLE,
           SyncTable.TABLE,

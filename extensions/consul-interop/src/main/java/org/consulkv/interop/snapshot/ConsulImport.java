@@ -40,6 +40,7 @@ import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.coordinate.CoordinateTable;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
@@ -61,7 +62,7 @@ import org.consulkv.state.store.Tables;
 public final class ConsulImport {
   /// The new state continues this far above the index of the snapshot. The old cluster usually
   /// keeps running after the snapshot, and clients then send its later indexes to the new one.
-  public static final long INDEX_GAP = 1_000_000;
+  public static final long INDEX_GAP = FenceOffset.GAP;
 
   private static final OutputStream DISCARD = OutputStream.nullOutputStream();
   private static final List<Table<?>> ACL_TABLES =
@@ -124,7 +125,7 @@ public final class ConsulImport {
     }
     lastIndex = header.index("LastIndex");
     newIndex = Math.max(lastIndex + INDEX_GAP, target.state().index() + 1);
-    out = new StateImage.Writer(image, target.state().version(), newIndex, 1);
+    out = StateImage.Writer.converting(image, target.state().version(), newIndex, lastIndex);
   }
 
   /// Whether a `state.bin` with this first byte is Consul's, which starts with a MessagePack map.

@@ -18,7 +18,8 @@ import org.consulkv.simulator.client.SimulatedTransport;
 /// process does, and then still ask whether they hold the lock. The rules:
 ///
 /// - Never do more holders trust a lock than it has slots, also without a lock delay.
-/// - A fence is above those of all holders before its attempt, and no two are equal.
+/// - A fence is above those of all holders before its attempt, also across restores, and no two are
+///   equal.
 ///
 /// A restore ends sessions at any time, so the contenders then move to other keys.
 ///
@@ -29,11 +30,11 @@ final class LockHolders {
   private static final Duration RETRY = Duration.ofMillis(250);
 
   private final Map<String, Lock> locks = new HashMap<>();
+  private final TreeSet<Long> fences = new TreeSet<>(List.of(0L));
 
   /// Threading: as its owner.
   private static final class Lock {
     final List<Contender> holders = new ArrayList<>();
-    final TreeSet<Long> fences = new TreeSet<>(List.of(0L));
   }
 
   /// Competes for a lock once.
@@ -48,7 +49,7 @@ final class LockHolders {
           contender.acquire(
               caller.random().between(Duration.ofMillis(1), Duration.ofSeconds(15)),
               () -> {
-                earlier[0] = lock.fences.last();
+                earlier[0] = fences.last();
                 return contender.renewAndAttempt();
               });
       if (attempt.isHeld() && caller.cluster().restoreIndex() == restoreIndex) {
@@ -56,7 +57,7 @@ final class LockHolders {
         caller
             .world()
             .check(
-                fence > earlier[0] && lock.fences.add(fence),
+                fence > earlier[0] && fences.add(fence),
                 "the fence %d of %s follows %d, or was given twice",
                 fence,
                 key,

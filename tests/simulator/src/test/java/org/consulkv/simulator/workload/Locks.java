@@ -19,7 +19,8 @@ import org.consulkv.testkit.linearizability.Operation;
 /// - A session with a TTL frees its lock no earlier than one TTL after its last renewal was sent,
 ///   and it does so in the end. One that depends on a node's health may end at any time.
 /// - No two holders have the same `LockIndex`, which programs use as a fencing token.
-/// - Our own fencing tokens rise, also across restores, and stay below 2^53.
+/// - Our own fencing tokens rise, also across restores, and stay below 2^53. Indexes fit into 32
+///   bits.
 /// - A request creates at most one session.
 ///
 /// These callers stand for other people's programs. Our own client runs as [LockHolders].
@@ -169,6 +170,8 @@ public final class Locks implements Workload {
                 fence,
                 earlier);
         highestFence = Math.max(highestFence, fence);
+        long index = caller.cluster().restoreIndex();
+        caller.world().check(index <= Integer.MAX_VALUE, "a restore has set the index %d", index);
       }
       return holds;
     }

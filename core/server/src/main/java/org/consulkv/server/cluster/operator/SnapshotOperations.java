@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.consulkv.base.binary.Bytes;
@@ -281,7 +281,6 @@ public final class SnapshotOperations {
       requireVersion(received);
       discardAbandonedUpload();
       requireMemory(received);
-      adopt(received);
       // The client decides how long the upload takes, and its token may be gone by now.
       caller.current().require(Permission.ACL_WRITE);
       RestoreCommand.Copy copy = conditions.apply(converted);
@@ -289,9 +288,11 @@ public final class SnapshotOperations {
       try {
         Runnable ended = observer.started(Operation.RESTORE);
         await(writes.propose(new RestoreCommand.Begin(upload))); // the state is current now
+        adopt(received, copy != null);
         SafetySnapshot previous = savePrevious(copy);
         upload(received, upload, copy);
         ended.run();
+        jump.checkClock(store.snapshot());
         LOG.atInfo()
             .addKeyValue("index", store.snapshot().restoreIndex())
             .log("restored a snapshot");
@@ -343,11 +344,11 @@ public final class SnapshotOperations {
   /// the name of this one, which decides their DNS names and whether their addresses are
   /// translated. The upload is changed before it is logged, so servers of every release get the
   /// same state.
-  private void adopt(UploadedSnapshot received) {
+  private void adopt(UploadedSnapshot received, boolean isCopy) {
     UnaryOperator<Node> adopt =
         node -> node.datacenter().isEmpty() ? node : node.withDatacenter(datacenter);
-    // The import of a foreign snapshot takes the next index of this cluster.
-    LongUnaryOperator raise = index -> jump.from(index, store.snapshot().index() + 1);
+    LongFunction<StateImage.Continuation> raise =
+        saved -> jump.afterRestore(store.snapshot(), saved, isCopy);
     try {
       long nodes =
           received.replace(

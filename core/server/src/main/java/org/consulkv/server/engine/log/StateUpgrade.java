@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 /// counts as old. Until then, [#require] refuses the commands and snapshots of later versions.
 ///
 /// **A recovered cluster** has a first command too, its [IndexJump]. The others wait for it in the
-/// same way, so none repeats an index that the lost servers have given out.
+/// same way, so none repeats a fencing token that the lost servers have given out.
 ///
 /// Threading: thread-safe. The lock guards `leads` and `initial`, and is not held during calls.
 public final class StateUpgrade {
@@ -161,11 +161,12 @@ public final class StateUpgrade {
     if (isPastRecovery) {
       return CompletableFuture.completedFuture(null);
     }
-    long index = jump.from(present.index(), 0);
-    return log.propose(CommandCodec.automatic(CommandCodec.encode(new RestoreCommand.Jump(index))))
+    RestoreCommand.Jump first = jump.afterRecovery(present);
+    return log.propose(CommandCodec.automatic(CommandCodec.encode(first)))
         .thenRun(() -> {
           isPastRecovery = true;
-          LOG.atInfo().addKeyValue("index", index).log("raised the index after a recovery");
+          LOG.atInfo().addKeyValue("index", first.index()).log("raised the index after a recovery");
+          jump.checkClock(state.get());
         });
   }
 

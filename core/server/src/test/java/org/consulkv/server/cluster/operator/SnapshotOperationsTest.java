@@ -69,42 +69,17 @@ class SnapshotOperationsTest {
   }
 
   @Test
-  void continuesAboveTheIndexesOfEveryClusterThatHadTheSnapshot() throws IOException {
-    node.put("a", "1");
-    byte[] archive = save();
-    long highest = writeOften(node);
-
-    for (int seconds = 1; seconds <= 2; seconds++) {
-      var next = new TestServer();
-      next.time.advance(Duration.ofSeconds(seconds));
-      restore(next, archive);
-      next.put("b", "first");
-
-      assertThat(next.get("b").orElseThrow().modifyIndex()).isBetween(highest + 1, 1L << 53);
-      assertThat(next.get("a")).isEqualTo(node.get("a"));
-      highest = writeOften(next);
+  void continuesAMillionAboveTheIndexesOfTheSnapshot() throws IOException {
+    for (int i = 0; i < 200; i++) {
+      node.put("a", "" + i);
     }
-  }
-
-  @Test
-  void skipsIndexesAlsoIfTheClockIsBehindThatOfTheOldCluster() throws IOException {
-    node.time.advance(Duration.ofMinutes(1));
-    restore(node, save());
-    byte[] archive = save();
-    long highest = writeOften(node);
+    long saved = node.store.snapshot().index();
 
     var next = new TestServer();
-    restore(next, archive);
+    restore(next, save());
 
-    assertThat(next.store.snapshot().index()).isGreaterThan(highest);
-  }
-
-  /// Returns the last index.
-  private static long writeOften(TestServer server) {
-    for (int i = 0; i < 200; i++) {
-      server.put("busy", "" + i);
-    }
-    return server.store.snapshot().index();
+    assertThat(next.store.snapshot().restoreIndex()).isEqualTo(saved + 1_000_000);
+    assertThat(next.get("a")).isEqualTo(node.get("a"));
   }
 
   private void restore(TestServer server, byte[] archive) {
