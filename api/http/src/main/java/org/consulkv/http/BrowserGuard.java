@@ -75,15 +75,22 @@ final class BrowserGuard {
     return Optional.empty();
   }
 
-  /// A script can replace `User-Agent` in some browsers, but cannot remove `Accept-Language`.
-  /// Node.js sends that header, too, but with `Sec-Fetch-Mode` alone, which no browser does.
+  /// A script can replace `User-Agent` in some browsers, but cannot remove `Accept-Language`. The
+  /// `fetch` of Node.js and Deno sends that header, too, but does what no browser does and no
+  /// script can cause: it spells `host` in lower case, or sends `Sec-Fetch-Mode` alone.
   /// PowerShell's `User-Agent` begins like that of a browser.
   private static boolean isFromBrowser(HttpHeaders headers) {
     String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
     return headers.contains(HttpHeaderNames.ORIGIN)
         || headers.contains(SITE)
-        || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !headers.contains(MODE))
+        || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE)
+            && !headers.contains(MODE)
+            && !hasLowerCaseHost(headers))
         || (agent.startsWith("Mozilla/") && !agent.contains("PowerShell/"));
+  }
+
+  private static boolean hasLowerCaseHost(HttpHeaders headers) {
+    return headers.entries().stream().anyMatch(header -> header.getKey().equals("host"));
   }
 
   /// @param port empty if the header has none

@@ -86,6 +86,7 @@ class BrowserGuardTest {
         "GET|Host: evil.example:PORT|X-Forwarded-For: 10.0.0.9|X-Forwarded-Host: localhost|"
             + BROWSER,
         "GET|Host: evil.example:PORT|User-Agent: Mozilla/5.0 PowerShell/7|Accept-Language: en",
+        "GET|Host: evil.example:PORT|Connection: keep-alive|user-agent: node|accept-language: *",
         "GET|Host: evil.example:1|Forwarded: for=a|" + BROWSER,
         "GET|Host: evil.example:PORT|Connection: keep-alive|User-Agent: curl/8|Accept-Language:"
       })
@@ -102,6 +103,10 @@ class BrowserGuardTest {
         "POST|Host: from.etc.hosts:PORT|User-Agent: curl/8",
         "GET|Host: a.example:PORT|Connection: keep-alive|Accept-Encoding: gzip|User-Agent: python",
         "GET|Host: a.example:PORT|Connection: keep-alive|Accept-Language: *|Sec-Fetch-Mode: cors",
+        // The `fetch` of Node.js 26, and that of Deno.
+        "GET|host: a.example:PORT|connection: keep-alive|accept-language: *|user-agent: node",
+        "PUT|host: a.example:PORT|connection: keep-alive|accept-language: de|user-agent: node",
+        "GET|accept-language: *|user-agent: Deno/2.5.0|host: a.example:PORT",
         "GET|Host: a.example:PORT|User-Agent: Mozilla/5.0 (Windows NT) WindowsPowerShell/5.1",
         // The web interface, and links to the agent.
         "POST|Host: localhost:PORT|Origin: http://localhost:PORT|Sec-Fetch-Site: same-origin",
