@@ -129,7 +129,7 @@ final class ConfigDecoder {
           case FLOAT -> number(path, node);
           case STRING -> text(path, node);
           case DURATION -> duration(path, node);
-          case STRINGS -> list(path, "a list of strings", node, this::text);
+          case STRINGS -> list(path, "a list of strings", node, this::textElement);
           case INTS -> list(path, "a list of whole numbers", node, this::whole);
           case MAP -> map(path, node);
           case BLOCKS -> blocks(path, spec, node);
@@ -145,7 +145,7 @@ final class ConfigDecoder {
       block(path + ".", schema.block(spec.block()), fields, into);
     } else if (node instanceof SyntaxNode.Items(var items, _)) {
       items.forEach(item -> nested(path, spec, item, into));
-    } else {
+    } else if (!(node instanceof SyntaxNode.Null)) {
       notACollection(path, "a block", node);
     }
   }
@@ -155,6 +155,9 @@ final class ConfigDecoder {
     List<SyntaxNode> elements =
         node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
     for (int i = 0; i < elements.size(); i++) {
+      if (elements.get(i) instanceof SyntaxNode.Null) {
+        continue;
+      }
       String element = path + "[" + i + "]";
       Settings settings = new Settings();
       if (elements.get(i) instanceof SyntaxNode.Fields fields) {
@@ -217,6 +220,11 @@ final class ConfigDecoder {
         : typeError(path, "a string", node);
   }
 
+  /// As in Consul, `null` in a list or map is the empty string.
+  private Optional<String> textElement(String path, SyntaxNode node) {
+    return node instanceof SyntaxNode.Null ? Optional.of("") : text(path, node);
+  }
+
   private Optional<Duration> duration(String path, SyntaxNode node) {
     if (!(single(node) instanceof SyntaxNode.Text text)) {
       return typeError(path, "a duration in quotes, such as \"30s\"", node);
@@ -252,7 +260,7 @@ final class ConfigDecoder {
         path,
         "a block of strings",
         node,
-        field -> text(path + "[" + field.name() + "]", field.value()));
+        field -> textElement(path + "[" + field.name() + "]", field.value()));
   }
 
   /// Decodes the fields of a block, or of a list of blocks.

@@ -42,6 +42,23 @@ class ConfigDecoderTest {
     assertThat(keys).isPositive();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"STRINGS", "MAP"})
+  void readsNullInEveryListOrMapOfStringsAsEmptyText(Kind kind) throws SyntaxException {
+    String value = kind == Kind.MAP ? "{ a = %s }" : "[\"x\", %s]";
+    int keys = 0;
+    for (Map.Entry<String, KeySpec> key : KeySchema.CONSUL.paths().entrySet()) {
+      if (key.getValue().kind() == kind) {
+        String path = key.getKey();
+        assertThat(decoded(path, value.formatted("null")))
+            .as(path)
+            .isEqualTo(decoded(path, value.formatted("\"\"")));
+        keys++;
+      }
+    }
+    assertThat(keys).isPositive();
+  }
+
   private static Object decoded(String path, String value) throws SyntaxException {
     String[] names = path.split("\\.", -1);
     String text = String.join(" { ", names) + " = " + value + " }".repeat(names.length - 1);
