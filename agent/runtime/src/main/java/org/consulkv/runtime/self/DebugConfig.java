@@ -12,6 +12,7 @@ import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.api.DnsConfig;
 import org.consulkv.config.cluster.AddressConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.environment.Version;
 
 /// The configuration in effect, as `DebugConfig` of `/v1/agent/self` shows it, without secrets.
@@ -27,6 +28,7 @@ final class DebugConfig {
     node(map, config, nodeId);
     addresses(map, config);
     operation(map, config);
+    map.put("Telemetry", telemetry(config.telemetry()));
     return map;
   }
 
@@ -86,6 +88,20 @@ final class DebugConfig {
     map.put("RaftSnapshotThreshold", config.raft().snapshotThreshold());
     map.put("RaftTrailingLogs", config.raft().trailingLogs());
     map.put("SyslogFacility", config.log().syslogFacility());
+  }
+
+  /// Monitors such as Netdata decide by these values whether to scrape, and under which names.
+  private static Map<String, Object> telemetry(TelemetryConfig config) {
+    Map<String, Object> map = new TreeMap<>();
+    map.put("DisableHostname", config.disableHostname());
+    map.put("EnableHostMetrics", config.hostMetrics());
+    map.put("FilterDefault", config.filterDefault());
+    map.put("MetricsPrefix", config.metricsPrefix());
+    String retention = GoDuration.format(config.prometheusRetention());
+    map.put(
+        "PrometheusOpts",
+        new TreeMap<>(Map.of("Expiration", retention, "Name", config.metricsPrefix())));
+    return map;
   }
 
   private static void dns(SortedMap<String, Object> map, DnsConfig config) {
