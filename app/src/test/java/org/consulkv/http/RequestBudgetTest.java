@@ -112,9 +112,9 @@ class RequestBudgetTest {
     String node = "{\"Node\":\"a\",\"Address\":\"10.0.0.1\",";
     String checks = node + "\"Checks\":[" + "{},".repeat(1024) + "{}]}";
     String tags =
-        node + "\"Service\":{\"Service\":\"s\",\"Tags\":[" + "\"a\",".repeat(1024) + "\"a\"]}}";
+        node + "\"Service\":{\"Service\":\"s\",\"Tags\":[" + "\"a\",".repeat(16_384) + "\"a\"]}}";
     assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", checks), 400, "1024 checks");
-    assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", tags), 400, "1024 tags");
+    assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", tags), 400, "16384 tags");
   }
 
   @Test

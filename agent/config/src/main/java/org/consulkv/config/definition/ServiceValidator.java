@@ -30,7 +30,7 @@ final class ServiceValidator {
         () -> weights(service.weights()),
         () -> meta(service.meta() == null ? Map.of() : service.meta()),
         () -> MeshValidator.problem(service),
-        () -> RegistrationValidator.tagsProblem(service),
+        () -> RegistrationValidator.tagsProblem(service, definition.checks().size()),
         () -> RegistrationValidator.portsProblem(service),
         () -> checks(definition),
         () -> sidecar(definition));

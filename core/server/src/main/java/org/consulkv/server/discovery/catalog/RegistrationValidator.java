@@ -14,6 +14,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.NameValidator;
+import org.consulkv.state.cascade.CatalogApply;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
@@ -26,9 +27,9 @@ public final class RegistrationValidator {
   private static final int MAX_PORT = 65_535;
 
   /// Limits for the name and tags of a service, which are stored again with each of its checks.
-  private static final int MAX_TAGS = 1_024;
+  private static final int MAX_TAGS = 16_384;
 
-  private static final int MAX_NAME_AND_TAG_CHARACTERS = 65_536;
+  private static final int MAX_NAME_AND_TAG_CHARACTERS = 524_288;
 
   public static final String PORT_AND_PORTS = "Port and Ports cannot both be set";
 
@@ -157,7 +158,7 @@ public final class RegistrationValidator {
   }
 
   /// Returns the error for a service with too many or too long tags.
-  public static Optional<String> tagsProblem(Service service) {
+  private static Optional<String> tagsProblem(Service service) {
     List<String> tags = service.tags() == null ? List.of() : service.tags();
     long characters = service.name().length();
     for (String tag : tags) {
@@ -171,6 +172,18 @@ public final class RegistrationValidator {
                 + MAX_NAME_AND_TAG_CHARACTERS
                 + " characters including its name")
         : Optional.empty();
+  }
+
+  /// Also returns an error if one write cannot store the tags with so many checks. An agent must
+  /// refuse such a service at once, because it could never add it to the catalog.
+  public static Optional<String> tagsProblem(Service service, int checks) {
+    if ((checks + 1) * service.bytesPerCheck() > CatalogApply.MAX_COPIED_BYTES) {
+      return Optional.of(
+          "Tags: too large for a service with "
+              + checks
+              + " checks, each of which stores them again; use fewer tags or checks");
+    }
+    return tagsProblem(service);
   }
 
   /// Returns the error for invalid named ports. `Port` may repeat the default one, as reads do.
