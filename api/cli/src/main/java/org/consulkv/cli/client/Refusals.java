@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.RetryAfter;
@@ -62,12 +63,14 @@ final class Refusals {
     refusal.detach();
     if (!noted) {
       noted = true;
+      boolean isLimit =
+          refusal.status() == 429 || refusal.header(FailureKind.HEADER).equals("too-many-requests");
       new PrintStream(notices, true, StandardCharsets.UTF_8)
           .println(
-              (refusal.status() == 429
-                      ? "Note: a rate limit refuses requests (status 429)"
-                      : "Note: the servers are overloaded (status 503)")
-                  + "; waiting and trying again");
+              (isLimit ? "Note: a rate limit refuses requests" : "Note: the servers are overloaded")
+                  + " (status "
+                  + refusal.status()
+                  + "); waiting and trying again");
     }
   }
 }

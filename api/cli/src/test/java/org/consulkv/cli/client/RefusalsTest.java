@@ -62,6 +62,15 @@ class RefusalsTest {
   }
 
   @Test
+  void waitsOutARefusedConsistentReadThatHasStatus500() {
+    agent.on("GET /v1/kv/a", 500, "busy", OVERLOADED);
+    agent.on("GET /v1/kv/a", 500, "", "X-Consul-Error-Kind: too-many-requests", "Retry-After: 1");
+    agent.on("GET /v1/kv/a", 200, "1");
+    assertThat(client.get("/v1/kv/a").sendOk().text()).isEqualTo("1");
+    assertThat(pauses).hasSize(2).allMatch(pause -> pause.toMillis() >= 1000);
+  }
+
+  @Test
   void slowsDownDuringALongOverloadAndThenReportsIt() {
     agent.on("PUT /v1/kv/a", 503, "busy", OVERLOADED);
     ClientError error =

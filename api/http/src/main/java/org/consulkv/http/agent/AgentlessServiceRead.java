@@ -82,7 +82,7 @@ final class AgentlessServiceRead implements PendingResponse {
   public void answerNow() {
     if (!ended) {
       onClientDisconnected();
-      request.sendError(new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
+      request.sendError(ApiException.stopping());
     }
   }
 

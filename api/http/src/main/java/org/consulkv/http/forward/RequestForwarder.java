@@ -420,7 +420,7 @@ public final class RequestForwarder implements Forwarder {
     @Override
     public void answerNow() {
       if (form != Form.AS_STREAM) {
-        loop.interrupt(new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
+        loop.interrupt(ApiException.stopping());
       }
     }
 

@@ -20,18 +20,21 @@ public final class RetryAfter {
   /// The routes for health also use status 429 for their result, but without `Retry-After`.
   private static final String HEALTH = "/v1/(agent/health/.*|operator/autopilot/(health|state))";
 
+  /// A consistent read of keys has these with status 500.
+  private static final String REFUSAL_KINDS = "overloaded|too-many-requests";
+
   private RetryAfter() {}
 
   /// Returns the least pause after a refusal, and zero for any other response.
   public static Duration of(String path, int status, UnaryOperator<String> headers) {
-    if (status != 429 && status != 503) {
+    if (status != 429 && status != 500 && status != 503) {
       return Duration.ZERO;
     }
     String header = headers.apply("Retry-After");
     boolean isRefusal =
         status == 429
             ? !header.isEmpty() || !path.matches(HEALTH)
-            : !header.isEmpty() && headers.apply(FailureKind.HEADER).equals("overloaded");
+            : !header.isEmpty() && headers.apply(FailureKind.HEADER).matches(REFUSAL_KINDS);
     return isRefusal ? parse(header, Instant.now()) : Duration.ZERO;
   }
 

@@ -31,6 +31,12 @@ public class ApiException extends RuntimeException implements RetryAfter {
     return new ApiException(ErrorKind.REFUSED, message);
   }
 
+  /// Ends a waiting query of an agent that stops. It has status 500, the only one after which
+  /// Consul's Go client asks again.
+  public static ApiException stopping() {
+    return new ApiException(ErrorKind.REFUSED, ErrorKind.OVERLOADED, "this agent is stopping");
+  }
+
   /// Throws [#refused] unless the condition holds. Consul reports invalid intentions, configuration
   /// entries and other requests of the service mesh this way.
   public static void refuseUnless(boolean holds, String problem) {
