@@ -9,6 +9,7 @@ import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.consulkv.protocol.http.PercentEncoding;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate of a service and the roots of its cluster, for mutual TLS. Both are watched, so
@@ -35,7 +36,8 @@ public final class ServiceIdentity implements AutoCloseable {
 
   ServiceIdentity(Reads reads, String service) {
     String leaf =
-        "/v1/agent/connect/ca/leaf/" + Agents.encode(Agents.requireText("the service", service));
+        "/v1/agent/connect/ca/leaf/"
+            + PercentEncoding.segment(Agents.requireText("the service", service));
     this.transport = reads.transport();
     this.service = service;
     keys = new LeafKeyManager();

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.protocol.http.PercentEncoding;
 
 /// Registers and discovers services.
 ///
@@ -244,7 +245,7 @@ public final class Services {
     }
     Map<ServiceChanges.Id, Json> registered = new HashMap<>();
     reads
-        .getSoon(inDatacenter("/v1/health/service/" + Agents.encode(service)))
+        .getSoon(inDatacenter("/v1/health/service/" + PercentEncoding.segment(service)))
         .list(row -> row)
         .forEach(row -> registered.put(ListedInstance.of(row).id(), row));
     Map<String, Boolean> hasLeft = new HashMap<>();
@@ -260,13 +261,15 @@ public final class Services {
   }
 
   private boolean hasLeft(String node) {
-    return reads.getSoon(inDatacenter("/v1/health/node/" + Agents.encode(node))).isEmptyList();
+    return reads
+        .getSoon(inDatacenter("/v1/health/node/" + PercentEncoding.segment(node)))
+        .isEmptyList();
   }
 
   private String target(String service, String... tags) {
     return inDatacenter(
         "/v1/health/service/"
-            + Agents.encode(Agents.requireText("the service", service))
+            + PercentEncoding.segment(Agents.requireText("the service", service))
             + "?passing"
             + Stream.of(tags)
                 .map(tag -> "&tag=" + Agents.encode(tag))

@@ -4,7 +4,6 @@ import { openDialog } from "../components/dialog.js";
 import { icon } from "../components/icons.js";
 import { rule, write } from "../core/api.js";
 import { onNode } from "../core/nodes.js";
-import { encodePath } from "../core/router.js";
 import { failingFor, notes } from "./checks.js";
 
 /** @import { DetailedCheck, Service } from "./types.js" */
@@ -88,7 +87,7 @@ function openEnd(subject) {
  */
 const change = (subject, params) =>
   write({
-    path: `catalog/maintenance/${encodePath(subject.node)}`,
+    path: `catalog/maintenance/${encodeURIComponent(subject.node)}`,
     params: { ...params, service: subject.service?.ID },
     needs: rule(...resourceOf(subject), "write"),
   });

@@ -7,7 +7,7 @@ import { empty, facts, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { WITHOUT_AGENT, isVirtual } from "../core/nodes.js";
-import { encodePath, link, param } from "../core/router.js";
+import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
@@ -45,7 +45,7 @@ export default class NodePage extends View {
     if (virtual && virtual.data === undefined) {
       return html`${heading(WITHOUT_AGENT, { above: crumbs() })} ${loaded(virtual, () => nothing)}`;
     }
-    const name = encodePath(this.path);
+    const name = encodeURIComponent(this.path);
     const node = this.watch({ path: `internal/ui/node/${name}`, params: ANY_SERVER });
     const checks = this.watch({ path: `health/node/${name}`, params: { ...ANY_SERVER, details: "" } });
     if (node.data && checks.data) return this.#details(node.data, withLost(checks.data, watchLostServers(this)));

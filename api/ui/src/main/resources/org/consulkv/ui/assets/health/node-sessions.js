@@ -4,7 +4,7 @@ import { empty, loaded, tags } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { isVirtual } from "../core/nodes.js";
-import { encodePath, param } from "../core/router.js";
+import { param } from "../core/router.js";
 import { View } from "../core/view.js";
 import { effectOnKeys, lockDelay, openEndSession } from "./sessions.js";
 
@@ -37,7 +37,7 @@ const END = {
 class NodeSessions extends View {
   render() {
     const needs = rule("session", this.path, "read");
-    const sessions = this.watch({ path: `session/node/${encodePath(this.path)}`, needs });
+    const sessions = this.watch({ path: `session/node/${encodeURIComponent(this.path)}`, needs });
     const columns = this.mayWrite("session", this.path) ? [...COLUMNS, END] : COLUMNS;
     return loaded(sessions, (/** @type {Session[]} */ all) => {
       if (all.length === 0) return empty("No sessions", needs);

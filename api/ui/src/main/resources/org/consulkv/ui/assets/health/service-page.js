@@ -6,7 +6,7 @@ import { empty, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { count, matches, number } from "../core/format.js";
 import { onNode } from "../core/nodes.js";
-import { encodePath, link, param, route } from "../core/router.js";
+import { link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import "../identity/service-graph.js";
@@ -51,8 +51,8 @@ export default class ServicePage extends View {
 
   render() {
     const params = { ...ANY_SERVER, details: "" };
-    const instances = this.watch({ path: `health/service/${encodePath(this.path)}`, params });
-    const proxies = this.watch({ path: `health/connect/${encodePath(this.path)}`, params });
+    const instances = this.watch({ path: `health/service/${encodeURIComponent(this.path)}`, params });
+    const proxies = this.watch({ path: `health/connect/${encodeURIComponent(this.path)}`, params });
     /** @type {Instance[]} */
     const sidecars = proxies.data?.filter((/** @type {Instance} */ proxy) => isSidecar(proxy.Service)) ?? [];
     const lost = watchLostServers(this);

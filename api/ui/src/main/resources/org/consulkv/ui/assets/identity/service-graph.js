@@ -2,7 +2,7 @@ import { html, nothing, svg } from "lit";
 import { icon } from "../components/icons.js";
 import { empty, loaded } from "../components/widgets.js";
 import { number } from "../core/format.js";
-import { encodePath, link } from "../core/router.js";
+import { link } from "../core/router.js";
 import { prefers } from "../core/state.js";
 import { View } from "../core/view.js";
 import { openCreate, openEdit } from "./dialogs.js";
@@ -53,7 +53,7 @@ class ServiceGraph extends View {
     const intentions = this.watch({ path: "connect/intentions" });
     const permitted = this.watch({ ...applyingTo(this.service), pollMillis: 30_000 });
     // It reads the whole catalog, so it does not follow each change.
-    const path = `internal/ui/service-topology/${encodePath(this.service)}`;
+    const path = `internal/ui/service-topology/${encodeURIComponent(this.service)}`;
     const topology = this.watch({ path, params: { kind: "" }, pollMillis: 30_000 }).data;
     return loaded(permitted, () => loaded(intentions, (all) => this.#graph(all, topology)));
   }

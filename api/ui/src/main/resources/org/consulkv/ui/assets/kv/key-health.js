@@ -6,7 +6,7 @@ import { elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js
 import { fetchJson, rule, write } from "../core/api.js";
 import { matches, shortDuration } from "../core/format.js";
 import { isVirtual, nodeLabel, nodeNamed } from "../core/nodes.js";
-import { encodePath, link, route } from "../core/router.js";
+import { link, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import { checkCard } from "../health/check-cards.js";
@@ -215,7 +215,7 @@ function namedFields(dialog, node, onNode) {
   /** @type {{ CheckID: string, Name: string }[]} */
   const checks =
     (nodes.includes(node) &&
-      dialog.watch({ path: `health/node/${encodePath(nodeNamed(node))}`, pollMillis: 60_000 }).data) ||
+      dialog.watch({ path: `health/node/${encodeURIComponent(nodeNamed(node))}`, pollMillis: 60_000 }).data) ||
     [];
   return html`
     <label>Node <input name="node" list="check-nodes" autocomplete="off" required @input=${onNode} /></label>
