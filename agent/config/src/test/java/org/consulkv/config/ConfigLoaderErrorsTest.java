@@ -80,6 +80,7 @@ class ConfigLoaderErrorsTest {
     assertRefused("x.hcl", "ports { http = 70000 }", "ports.http cannot be 70000");
     assertRefused(
         "x.hcl", "limits { txn_max_req_len = 99000000 }", "txn_max_req_len cannot be 99000000");
+    assertRefused("x.hcl", "limits { kv_max_value_size = 33554433 }", "Must be at most 33554432");
     assertRefused("x.hcl", "performance { raft_multiplier = 11 }", "performance.raft_multiplier");
     assertRefused("x.hcl", "bootstrap_expect = -1", "bootstrap_expect cannot be -1");
     assertRefused(

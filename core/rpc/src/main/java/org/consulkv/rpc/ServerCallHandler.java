@@ -139,7 +139,12 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
             call,
             methods.permits(caller, method)
                 ? new RpcException(
-                    Reason.REFUSED, "the request is longer than " + limitBytes + " bytes")
+                    Reason.REFUSED,
+                    "the request is longer than "
+                        + limitBytes
+                        + " bytes, the limit of the server that received it. For a value or a"
+                        + " transaction, raise limits.kv_max_value_size or limits.txn_max_req_len"
+                        + " on all servers")
                 : refusal(caller));
         stopIfAnonymousAndDone(context);
       }

@@ -92,7 +92,8 @@ class CallLimitsTest {
   void discardsARequestThatIsTooLongForItsMethodAndContinues() {
     EmbeddedChannel connection = connect("a:1");
 
-    assertThat(call(connection, 1, "wait", 16 * KIB + 1)).contains("longer than 16384 bytes");
+    assertThat(call(connection, 1, "wait", 16 * KIB + 1))
+        .contains("longer than 16384 bytes", "limits.kv_max_value_size");
     assertThat(call(connection, 2, "peer", 900 * KIB)).contains("longer than 20480 bytes");
     assertThat(call(connection, 3, "raft", 900 * KIB)).contains("certificate of a server");
     assertThat(call(connection, 4, "peer", 20 * KIB)).endsWith("a:1");

@@ -16,8 +16,8 @@ import org.consulkv.config.source.ConfigValues;
 ///   wait time
 /// @param rpcRate requests per second that a client agent may send to servers; infinite if negative
 /// @param rpcMaxBurst requests that may exceed the rate
-/// @param kvMaxValueSize bytes, at most 64 MiB
-/// @param txnMaxReqLen bytes, at most 64 MiB
+/// @param kvMaxValueSize bytes, at most 32 MiB
+/// @param txnMaxReqLen bytes, at most 32 MiB
 public record LimitConfig(
     int httpMaxConnsPerClient,
     Duration httpsHandshakeTimeout,
@@ -32,8 +32,9 @@ public record LimitConfig(
 
   public static final LimitConfig DEFAULT = of(ConfigValues.defaults());
 
-  /// The size limit of a log entry. A server needs several times as much memory to process it.
-  private static final long LONGEST = 64L << 20;
+  /// Half of the 64 MiB that Ratis' queues, a message between agents and a block of a snapshot can
+  /// hold. The rest is for the key, and for Base64 in a response.
+  private static final long LONGEST = 32L << 20;
 
   public LimitConfig {
     rpcRate = rpcRate < 0 ? Double.POSITIVE_INFINITY : rpcRate;

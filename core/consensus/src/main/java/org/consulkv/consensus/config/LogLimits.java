@@ -4,8 +4,8 @@ import org.consulkv.limits.memory.HeapShare;
 
 /// Limits of the command queue and of log entries.
 ///
-/// @param commandBytes the longest command that is accepted; an entry may be as long if it has one
-///   command
+/// @param commandBytes the longest command that this server proposes; an entry may be as long if it
+///   has one command. Longer entries are still read and received
 /// @param entryCommands commands that may share an entry
 /// @param entryBytes an entry takes no further command beyond this size
 /// @param entriesInFlight entries that are appended and not applied yet

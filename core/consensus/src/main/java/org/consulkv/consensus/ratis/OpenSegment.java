@@ -24,8 +24,8 @@ final class OpenSegment {
       if (!log.isOpened()) {
         return;
       }
-      Object cache = field(log, "cache");
-      Object worker = field(log, "fileLogWorker");
+      Object cache = field(log, "cache").get(log);
+      Object worker = field(log, "fileLogWorker").get(log);
       Method close = method(worker, "closeLogSegment", LogSegment.class);
       Method roll = method(cache, "rollOpenSegment", boolean.class);
       Object open = method(cache, "getOpenSegment").invoke(cache);
@@ -40,10 +40,11 @@ final class OpenSegment {
     }
   }
 
-  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+  /// Returns a private field of an object of Ratis.
+  static Field field(Object owner, String name) throws NoSuchFieldException {
     Field field = owner.getClass().getDeclaredField(name);
     field.setAccessible(true);
-    return field.get(owner);
+    return field;
   }
 
   private static Method method(Object owner, String name, Class<?>... parameters)

@@ -34,6 +34,7 @@ final class RaftReceiver {
   private static final String STILL_WRITING = "earlier entries are still being written";
 
   private final RaftServer server;
+  private final int entryCapacity;
 
   /// Changes of the log that Ratis has not completed yet. Guarded by this.
   private int writes;
@@ -46,11 +47,13 @@ final class RaftReceiver {
 
   RaftReceiver(RaftServer server) {
     this.server = server;
+    this.entryCapacity = RatisSettings.entryCapacity(server.getProperties());
   }
 
   /// Processes entries or a heartbeat.
   ///
-  /// @throws IOException if it overlaps entries that are being written; the leader sends it again
+  /// @throws IOException if it overlaps entries that are being written, or has one beyond the
+  ///   [EntryCapacity]; the leader sends it again
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     if (request.getEntriesCount() == 0) {
@@ -63,6 +66,7 @@ final class RaftReceiver {
     RaftServer.Division division = server.getDivision(GroupLayout.GROUP);
     // Likewise after a failed write, whose entries stay in the cache.
     requireNoFailedWrite(division);
+    requireCapacity(division, request);
     TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
     // Ratis would drop the configurations after repeated entries, although it keeps their entries.
     if (last.getIndex() < division.getRaftConf().getLogEntryIndex()
@@ -82,6 +86,20 @@ final class RaftReceiver {
   private static void requireNoFailedWrite(RaftServer.Division division) throws IOException {
     if (((RatisStateMachine<?>) division.getStateMachine()).hasFailedWrite()) {
       throw new IOException("an earlier entry could not be written");
+    }
+  }
+
+  /// Ratis would fail the write as if the disk were broken. It rejects a former leader by itself.
+  private void requireCapacity(RaftServer.Division division, AppendEntriesRequestProto request)
+      throws IOException {
+    int longest = 0;
+    for (int i = 0; i < request.getEntriesCount(); i++) {
+      longest = Math.max(longest, request.getEntries(i).getSerializedSize());
+    }
+    if (!EntryCapacity.fits(longest, entryCapacity)
+        && request.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {
+      ((RatisStateMachine<?>) division.getStateMachine()).entryTooLong(longest);
+      throw new IOException("this server is enlarging its log buffer for a long entry");
     }
   }
 

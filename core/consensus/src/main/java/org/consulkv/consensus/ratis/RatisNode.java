@@ -87,19 +87,25 @@ public final class RatisNode<R> implements EarlyElection.Voter {
     this.metadata = machine.metadata();
     this.division = server.getDivision(GroupLayout.GROUP);
     this.requests = (RaftClientAsynchronousProtocol) division;
+    machine.logOpened(division.getRaftLog());
   }
 
   /// Starts a server as a follower.
   ///
   /// @param soleVoter makes the server elect itself without waiting for others
+  /// @param entryBytes see [EntryCapacity]
   /// @throws IOException if the directory cannot be used
   public static <R> RatisNode<R> start(
-      RatisLogConfig config, boolean soleVoter, RatisStateMachine<R> machine, RaftRpc rpc)
+      RatisLogConfig config,
+      boolean soleVoter,
+      int entryBytes,
+      RatisStateMachine<R> machine,
+      RaftRpc rpc)
       throws IOException {
     RaftGroup group =
         RaftGroup.valueOf(
             GroupLayout.GROUP, config.initialMembers().stream().map(RatisPeers::toRatis).toList());
-    RaftProperties properties = RatisSettings.of(config, soleVoter);
+    RaftProperties properties = RatisSettings.of(config, soleVoter, entryBytes);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(config.id()))

@@ -28,10 +28,11 @@ final class RatisSettings {
   private RatisSettings() {}
 
   /// @param soleVoter true if no other server has a vote
-  static RaftProperties of(RatisLogConfig config, boolean soleVoter) {
+  /// @param entryBytes see [EntryCapacity]
+  static RaftProperties of(RatisLogConfig config, boolean soleVoter, int entryBytes) {
     var properties = new RaftProperties();
     storage(properties, config);
-    log(properties, config);
+    log(properties, config, entryBytes);
     elections(properties, config, soleVoter);
     transport(properties);
     return properties;
@@ -51,8 +52,7 @@ final class RatisSettings {
     Log.setPurgeGap(properties, 1);
   }
 
-  private static void log(RaftProperties properties, RatisLogConfig config) {
-    int entryBytes = entryBytes(config.limits());
+  private static void log(RaftProperties properties, RatisLogConfig config, int entryBytes) {
     Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytes));
     Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytes + 1024));
     Log.setPreallocatedSize(properties, SizeInBytes.valueOf(LogSegment.PREALLOCATED_BYTES));
@@ -117,6 +117,11 @@ final class RatisSettings {
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, Rpc.timeoutMin(properties));
   }
 
+  /// The [EntryCapacity] with which a server was started.
+  static int entryCapacity(RaftProperties properties) {
+    return Log.Appender.bufferByteLimit(properties).getSizeInt();
+  }
+
   /// Timeout of requests to other servers.
   static Duration requestTimeout(RaftProperties properties) {
     return Duration.ofMillis(Rpc.requestTimeout(properties).toLong(TimeUnit.MILLISECONDS));
@@ -132,7 +137,8 @@ final class RatisSettings {
     return 2 * entryBytes(limits) + MIB;
   }
 
-  private static int entryBytes(LogLimits limits) {
+  /// The longest entry that a server with these limits proposes.
+  static int entryBytes(LogLimits limits) {
     int lengths = 5 * limits.entryCommands();
     int addedByRatis = 4096;
     return Math.max(limits.commandBytes(), limits.entryBytes()) + lengths + addedByRatis;

@@ -3,6 +3,7 @@ package org.consulkv.consensus.ratis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -58,6 +59,8 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.RUNNING);
   private volatile boolean writeFailed;
+  private volatile @Nullable RaftLog log;
+  private volatile @Nullable SegmentDirectory segmentDirectory;
   private volatile @Nullable Described described;
   private volatile long fetchedIndex = RaftLog.INVALID_LOG_INDEX;
 
@@ -95,6 +98,9 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
 
     /// The leader could not read an entry for a follower, or could not send it a snapshot.
     default void readFailed() {}
+
+    /// The leader has sent an entry of this length, which is beyond the [EntryCapacity].
+    default void entryTooLong(int bytes) {}
   }
 
   public RatisStateMachine(Replica<R> replica, SnapshotFiles snapshots, Events events) {
@@ -115,6 +121,15 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
 
   void readFailed() {
     events.readFailed();
+  }
+
+  void entryTooLong(int bytes) {
+    events.entryTooLong(bytes);
+  }
+
+  /// Ratis offers the log only through a lock that it holds while it closes.
+  void logOpened(RaftLog opened) {
+    log = opened;
   }
 
   /// Shared by all that save the members while the server runs.
@@ -172,6 +187,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
+    segmentDirectory = new SegmentDirectory(storage.getStorageDir().getRoot().toPath());
     fetchedIndex = takeSnapshot();
     getLifeCycle().startAndTransition(() -> {});
   }
@@ -206,9 +222,15 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
   }
 
   /// Ratis has no event for the end of a sync. But it calls this before each one, and with
-  /// [RatisSettings] it waits for the returned future right afterwards. Only traces depend on that.
+  /// [RatisSettings] it waits for the returned future right afterwards. Traces depend on that, and
+  /// a failure of the future fails the write.
   @Override
   public CompletableFuture<Void> flush(long index) {
+    try {
+      Objects.requireNonNull(segmentDirectory).syncIfChanged(log);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
     events.beforeSync();
     var flushed =
         new CompletableFuture<Void>() {
@@ -304,13 +326,27 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     writeFailed = true;
+    // Ratis closes the log next if it is the leader's own entry. A follower must not wait here:
+    // the holder of the log's lock may be waiting for this thread to empty its queue.
+    if (entry != null && inFlight.ofEntry(entry.getStateMachineLogEntry()) != null) {
+      stopCacheEviction();
+    }
     events.logFailed(cause);
   }
 
+  /// Ratis calls this before it closes the log, whoever has begun to close the server.
   @Override
   public void close() {
+    stopCacheEviction();
     closed.complete(null);
     events.closed();
+  }
+
+  private void stopCacheEviction() {
+    RaftLog opened = log;
+    if (opened != null) {
+      CacheEviction.stop(opened);
+    }
   }
 
   /// Ratis asks several times for each entry, and a new [FileInfo] reads the length of the file.

@@ -34,8 +34,10 @@ public final class LogFiles {
   ///
   /// @param first index of the first entry; `last + 1` if there is none
   /// @param term of the last entry; 0 if there is none
+  /// @param longestEntryBytes length of the longest entry; 0 if there is none
   /// @param torn damage after the last entry, which [#cut] removes
-  public record Range(long first, long last, long term, Optional<TornEnd> torn) {}
+  public record Range(
+      long first, long last, long term, int longestEntryBytes, Optional<TornEnd> torn) {}
 
   /// Damage that may be an unfinished write.
   record TornEnd(Path file, long intactBytes, String damage) {}
@@ -58,11 +60,12 @@ public final class LogFiles {
   Range inspect(long snapshotIndex, long synced) throws IOException {
     List<LogSegment> segments = segments();
     if (segments.isEmpty()) {
-      return new Range(snapshotIndex + 1, snapshotIndex, 0, Optional.empty());
+      return new Range(snapshotIndex + 1, snapshotIndex, 0, 0, Optional.empty());
     }
     long first = segments.getFirst().start();
     long last = first - 1;
     long term = 0;
+    int longest = 0;
     Optional<TornEnd> torn = Optional.empty();
 
     for (LogSegment segment : segments) {
@@ -75,12 +78,13 @@ public final class LogFiles {
       LogSegment.Scan scan = checkSegment(segment, segment.equals(segments.getLast()), synced);
       torn = scan.damage().map(damage -> new TornEnd(segment.file(), scan.intactBytes(), damage));
       last = scan.last();
+      longest = Math.max(longest, scan.longestEntryBytes());
       term = Math.max(term, scan.term()); // the newest segment may be empty
     }
     if (first > snapshotIndex + 1) {
       throw DamagedLogException.missing(segments.getFirst().file(), snapshotIndex + 1, first - 1);
     }
-    return new Range(first, last, term, torn);
+    return new Range(first, last, term, longest, torn);
   }
 
   /// Completes the deletions and syncs that a crash may have interrupted.

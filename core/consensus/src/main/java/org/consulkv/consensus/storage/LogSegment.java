@@ -44,8 +44,10 @@ public record LogSegment(Path file, long start, long end) {
   /// @param last index of the last intact entry, or `start - 1`
   /// @param term of that entry; 0 if there is none
   /// @param intactBytes length of the header and the intact entries
-  /// @param damage description of what follows them; empty if only zeros or nothing follow
-  public record Scan(long last, long term, long intactBytes, Optional<String> damage) {}
+  /// @param longestEntryBytes length of the longest intact entry
+  /// @param damage description of what follows the entries; empty if only zeros or nothing follow
+  public record Scan(
+      long last, long term, long intactBytes, int longestEntryBytes, Optional<String> damage) {}
 
   public boolean open() {
     return end == Long.MAX_VALUE;
@@ -85,6 +87,7 @@ public record LogSegment(Path file, long start, long end) {
             start - 1,
             0,
             0,
+            0,
             isPartOfHeader(header) ? allZeros(in) : Optional.of("its header is wrong"));
       }
       return entries(in, size, through);
@@ -95,16 +98,17 @@ public record LogSegment(Path file, long start, long end) {
     long last = start - 1;
     long term = 0;
     long position = HEADER.length;
+    int longest = 0;
     byte[] buffer = new byte[1 << 16];
     var checksum = new CRC32C();
     while (last < through && position < size) {
       int lengthBytes = readLength(in, buffer);
       if (lengthBytes == 1 && buffer[0] == 0) {
-        return new Scan(last, term, position, allZeros(in));
+        return new Scan(last, term, position, longest, allZeros(in));
       }
       int length = lengthBytes == 0 ? -1 : length(buffer, lengthBytes);
       if (length < 0 || position + lengthBytes + length + CHECKSUM_BYTES > size) {
-        return damaged(last, term, position, "an entry is longer than the file");
+        return damaged(last, term, position, longest, "an entry is longer than the file");
       }
       if (buffer.length < lengthBytes + length) {
         buffer = Arrays.copyOf(buffer, Math.max(lengthBytes + length, 2 * buffer.length));
@@ -113,17 +117,18 @@ public record LogSegment(Path file, long start, long end) {
       checksum.reset();
       checksum.update(buffer, 0, lengthBytes + length);
       if (in.readInt() != (int) checksum.getValue()) {
-        return damaged(last, term, position, "the checksum of an entry is wrong");
+        return damaged(last, term, position, longest, "the checksum of an entry is wrong");
       }
       TermIndex entry = entry(buffer, lengthBytes, length);
       if (entry.getIndex() != last + 1) {
-        return damaged(last, term, position, "entries are out of order");
+        return damaged(last, term, position, longest, "entries are out of order");
       }
       last++;
+      longest = Math.max(longest, length);
       term = entry.getTerm();
       position += lengthBytes + length + CHECKSUM_BYTES;
     }
-    return new Scan(last, term, position, Optional.empty());
+    return new Scan(last, term, position, longest, Optional.empty());
   }
 
   /// The data after damage.
@@ -183,8 +188,8 @@ public record LogSegment(Path file, long start, long end) {
     return false;
   }
 
-  private static Scan damaged(long last, long term, long position, String what) {
-    return new Scan(last, term, position, Optional.of(what + ", at byte " + position));
+  private static Scan damaged(long last, long term, long position, int longest, String what) {
+    return new Scan(last, term, position, longest, Optional.of(what + ", at byte " + position));
   }
 
   private static boolean isPartOfHeader(byte[] read) {

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.consensus.election.Eligibility;
 import org.consulkv.consensus.peer.RaftState;
+import org.consulkv.consensus.ratis.EntryCapacity;
 import org.consulkv.consensus.replica.Replica;
 import org.consulkv.consensus.replica.SnapshotScheduler;
 import org.consulkv.consensus.storage.LogDirectory;
@@ -21,6 +22,7 @@ final class LogLoader {
   private final Replica<?> replica;
   private final Eligibility eligibility;
   private final StartupTracker startup;
+  private final EntryCapacity entryCapacity;
   private final AtomicLong committed = new AtomicLong(-1);
   private volatile boolean caughtUp;
   private OptionalLong keep = OptionalLong.empty();
@@ -31,12 +33,19 @@ final class LogLoader {
       SnapshotScheduler<?> snapshots,
       Replica<?> replica,
       Eligibility eligibility,
-      StartupTracker startup) {
+      StartupTracker startup,
+      EntryCapacity entryCapacity) {
+    this.entryCapacity = entryCapacity;
     this.startup = startup;
     this.directory = directory;
     this.snapshots = snapshots;
     this.replica = replica;
     this.eligibility = eligibility;
+  }
+
+  /// Has room for all entries that were loaded.
+  EntryCapacity entryCapacity() {
+    return entryCapacity;
   }
 
   /// Whether the state in memory was loaded from the present files.
@@ -60,6 +69,7 @@ final class LogLoader {
       keep = OptionalLong.empty();
     }
     LogDirectory.Checked files = directory.check();
+    entryCapacity.include(files.log().longestEntryBytes());
     if (loaded) {
       snapshots.restoreReceived();
     } else {

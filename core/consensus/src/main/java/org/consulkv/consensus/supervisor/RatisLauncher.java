@@ -1,13 +1,13 @@
 package org.consulkv.consensus.supervisor;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.consulkv.base.file.DurableFiles;
 import org.consulkv.consensus.config.RatisLogConfig;
 import org.consulkv.consensus.ratis.RaftRpc;
 import org.consulkv.consensus.ratis.RatisNode;
@@ -76,13 +76,14 @@ public final class RatisLauncher<R> {
   /// @param ready completed by `events` when the server leads, or failed when it cannot
   RatisNode<R> start(RatisStateMachine.Events events, CompletableFuture<Boolean> ready)
       throws IOException {
-    Files.createDirectories(config.directory());
+    DurableFiles.createDirectories(config.directory());
     directory.prepareForAppending();
     boolean soleVoter = directory.isSoleVoter();
     RatisNode<R> started =
         RatisNode.start(
             config,
             soleVoter,
+            loader.entryCapacity().bytes(),
             new RatisStateMachine<>(replica, directory.snapshots(), events),
             rpc);
     if (soleVoter) {

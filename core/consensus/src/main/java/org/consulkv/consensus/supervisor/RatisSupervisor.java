@@ -15,6 +15,7 @@ import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.consensus.batch.Batch;
 import org.consulkv.consensus.config.RatisLogConfig;
 import org.consulkv.consensus.peer.RatisPeers;
+import org.consulkv.consensus.ratis.EntryCapacity;
 import org.consulkv.consensus.ratis.RaftRpc;
 import org.consulkv.consensus.ratis.RatisNode;
 import org.consulkv.consensus.ratis.RatisStateMachine;
@@ -48,8 +49,8 @@ import org.slf4j.LoggerFactory;
 /// too, and it would restart on the same full disk. So the state stays in memory, and only the
 /// Ratis server is replaced:
 ///
-/// - Running: `node` is set. A failed write, [#restartRatis], [#diverged], or Ratis closing itself
-///   retires the server.
+/// - Running: `node` is set. A failed write, [#restartRatis], [#diverged], an entry beyond the
+///   [EntryCapacity], or Ratis closing itself retires the server.
 /// - Retired: `node` is null, and new writes are refused. Once the old server is closed, the writes
 ///   that were in flight are failed.
 /// - Reopening: every second until the disk accepts writes, tries to truncate unacknowledged
@@ -155,7 +156,14 @@ public final class RatisSupervisor<R> {
             config.snapshots(),
             this::purge,
             config.observer());
-    loader = new LogLoader(directory, snapshots, replica, rpc.eligibility(), startup);
+    loader =
+        new LogLoader(
+            directory,
+            snapshots,
+            replica,
+            rpc.eligibility(),
+            startup,
+            new EntryCapacity(config.limits()));
     launcher =
         new RatisLauncher<>(
             config, replica, directory, loader, rpc, () -> !closed && probe.isRunning());
@@ -562,6 +570,19 @@ public final class RatisSupervisor<R> {
     @Override
     public void readFailed() {
       scrubber.wake();
+    }
+
+    @Override
+    public void entryTooLong(int bytes) {
+      loader.entryCapacity().include(bytes);
+      RatisNode<R> server = inUse.getNow(null); // otherwise the leader's next attempt finds it
+      if (server != null && retire(server, notStarted(), 0)) {
+        LOG.atInfo()
+            .addKeyValue("bytes", bytes)
+            .log(
+                "restarting Raft with a larger buffer: the leader has sent a longer entry than this"
+                    + " server's limits allow");
+      }
     }
 
     @Override

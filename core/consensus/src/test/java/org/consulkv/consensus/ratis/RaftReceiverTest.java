@@ -278,7 +278,8 @@ class RaftReceiverTest {
                   beforeSync.run();
                 }
               });
-      RatisNode<Long> node = RatisNode.start(config, false, machine, rpc);
+      RatisNode<Long> node =
+          RatisNode.start(config, false, RatisSettings.entryBytes(config.limits()), machine, rpc);
       try {
         steps.run(node);
       } finally {

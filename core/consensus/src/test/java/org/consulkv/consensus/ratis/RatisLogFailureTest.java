@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -27,6 +28,8 @@ import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RatisLogFailureTest {
   private static final Reason UNDONE = Reason.STORAGE;
@@ -84,6 +87,22 @@ class RatisLogFailureTest {
     });
   }
 
+  /// Otherwise Ratis can deadlock while it closes the log (RATIS-2719).
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void endsTheEvictionThreadBeforeTheLogCloses(boolean writeFails) throws Exception {
+    withLeader(node -> {
+      assertThat(leader.evicts()).isTrue();
+      if (writeFails) {
+        leader.failsToSync = true;
+        var _ = propose(node, "a");
+      } else {
+        node.close();
+      }
+      assertThat(leader.evictedAtTheEnd).succeedsWithin(20, SECONDS).isEqualTo(false);
+    });
+  }
+
   /// Each command gets its own entry at once.
   private static CompletableFuture<Long> propose(RatisNode<Long> node, String command) {
     return new Batcher<Long>(LogLimits.DEFAULT, Batcher.Linger.NEVER, node::submit)
@@ -92,7 +111,7 @@ class RatisLogFailureTest {
 
   private void withLeader(ThrowingConsumer<RatisNode<Long>> test) throws Exception {
     Path files = directory.resolve("raft");
-    RatisLogConfig config = TestLogConfig.singleServer("n0", FreePort.next(), files);
+    RatisLogConfig config = TestLogConfig.singleServer(leader.id, FreePort.next(), files);
     Files.createDirectories(files);
     try (RaftRpc rpc =
         RaftRpc.open(config, _ -> Optional.empty(), new RpcMethods(), RaftPeerFilter.NONE)) {
@@ -105,7 +124,12 @@ class RatisLogFailureTest {
                 throw new AssertionError(failure);
               });
       RatisNode<Long> node =
-          RatisNode.start(config, true, new RatisStateMachine<>(replica, snapshots, leader), rpc);
+          RatisNode.start(
+              config,
+              true,
+              RatisSettings.entryBytes(config.limits()),
+              new RatisStateMachine<>(replica, snapshots, leader),
+              rpc);
       try {
         leader.ready.orTimeout(20, SECONDS).join();
         test.accept(node);
@@ -119,7 +143,15 @@ class RatisLogFailureTest {
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final CountDownLatch leadershipEnded = new CountDownLatch(1);
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> evictedAtTheEnd = new CompletableFuture<>();
+    private final String id = UUID.randomUUID().toString();
     private volatile boolean failsToSync;
+
+    boolean evicts() {
+      return Thread.getAllStackTraces().keySet().stream()
+          .map(Thread::getName)
+          .anyMatch(name -> name.startsWith(id) && name.contains("cacheEviction"));
+    }
 
     void awaitEndOfLeadership() {
       try {
@@ -148,10 +180,13 @@ class RatisLogFailureTest {
 
     @Override
     public void logFailed(Throwable cause) {
+      evictedAtTheEnd.complete(evicts());
       failed.complete(cause);
     }
 
     @Override
-    public void closed() {}
+    public void closed() {
+      evictedAtTheEnd.complete(evicts());
+    }
   }
 }

@@ -59,7 +59,8 @@ public class RatisNodeTermTest {
             RaftRpc.open(
                 config, _ -> Optional.of(other.address()), new RpcMethods(), RaftPeerFilter.NONE)) {
       var machine = new RatisStateMachine<>(replica(), snapshots(files), new IgnoredEvents());
-      RatisNode<Long> node = RatisNode.start(config, false, machine, rpc);
+      RatisNode<Long> node =
+          RatisNode.start(config, false, RatisSettings.entryBytes(config.limits()), machine, rpc);
       try {
         RaftServer server = machine.getServer().join();
         RaftServer.Division division = server.getDivision(server.getGroupIds().iterator().next());

@@ -58,6 +58,6 @@ class RatisSettingsTest {
             Optional::empty,
             RpcLimits.DEFAULT,
             RaftObserver.NONE);
-    return RatisSettings.of(config, false);
+    return RatisSettings.of(config, false, RatisSettings.entryBytes(config.limits()));
   }
 }

@@ -14,13 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +58,48 @@ class StorageDefectsTest {
     String fixed = fixed("the search for intact entries after damage in LogFiles");
     assertThatCode(ratis::start).as(fixed).doesNotThrowAnyException();
     assertThat(ratis.log().getLastEntryTermIndex()).as(fixed).isEqualTo(TermIndex.valueOf(1, 0));
+  }
+
+  @Test
+  void doesNotStartAfterItsBufferLimitWasLowered() throws IOException {
+    var _ = writeLog(1);
+    Log.Appender.setBufferByteLimit(ratis.properties, SizeInBytes.valueOf(16));
+
+    assertThat(catchThrowable(ratis::start))
+        .as(fixed("the length of the longest entry in LogFiles"))
+        .hasStackTraceContaining("MAX_OP_SIZE");
+  }
+
+  @Test
+  void waitsForItsEvictionThreadWhileItHoldsTheLockOfTheLog() throws IOException {
+    Log.setSegmentCacheSizeMax(ratis.properties, SizeInBytes.valueOf(1));
+    ratis.start();
+    ratis.append(commands(0, 0));
+    var log = (SegmentedRaftLog) ratis.log();
+    Thread eviction = ratis.threads("cacheEviction").getFirst();
+    var closing =
+        new FutureTask<>(() -> {
+          try (var _ = log.writeLock()) {
+            var _ = log.appendEntry(Messages.command(2, 1)); // a new segment starts an eviction
+            await("the eviction waits for the lock", () -> isIn(eviction, "writeLock"));
+            log.close();
+          }
+          return true;
+        });
+    Thread closer = Thread.ofPlatform().start(closing);
+
+    await("the close waits or ends", () -> closing.isDone() || isIn(closer, "join"));
+    try {
+      assertThat(closing).as(fixed("CacheEviction")).failsWithin(100, TimeUnit.MILLISECONDS);
+      assertThat(isIn(closer, "join") && isIn(eviction, "writeLock")).isTrue();
+    } finally {
+      closer.interrupt();
+    }
+  }
+
+  private static boolean isIn(Thread thread, String method) {
+    return Arrays.stream(thread.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals(method));
   }
 
   @Test

@@ -71,6 +71,18 @@ class SyncDefectsTest {
         .doesNotContain("log_inprogress_0");
   }
 
+  @Test
+  void acknowledgesEntriesOfASegmentWhoseDirectoryItHasNotSynced() throws IOException {
+    ratis.start();
+
+    List<String> synced = syncedFiles(() -> ratis.append(commands(0, 2)));
+
+    assertThat(synced).as("the recording sees the syncs of Ratis").contains("log_inprogress_0");
+    assertThat(synced.subList(synced.indexOf("log_inprogress_0"), synced.size()))
+        .as(fixed("SegmentDirectory"))
+        .doesNotContain("current");
+  }
+
   private interface Steps {
     void run() throws IOException;
   }

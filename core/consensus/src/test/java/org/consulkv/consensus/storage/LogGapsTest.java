@@ -45,7 +45,7 @@ class LogGapsTest {
 
     LogFiles.Range range = log.check(5, ALL_SYNCED);
 
-    assertThat(range).isEqualTo(new LogFiles.Range(6, 8, 1, Optional.empty()));
+    assertThat(range).isEqualTo(new LogFiles.Range(6, 8, 1, 4, Optional.empty()));
     assertThat(directory.resolve("log_0-2")).doesNotExist();
   }
 
@@ -69,7 +69,8 @@ class LogGapsTest {
     log.truncateAfter(4);
 
     assertThat(directory.resolve("log_inprogress_3")).exists();
-    assertThat(log.check(-1, ALL_SYNCED)).isEqualTo(new LogFiles.Range(0, 4, 1, Optional.empty()));
+    assertThat(log.check(-1, ALL_SYNCED))
+        .isEqualTo(new LogFiles.Range(0, 4, 1, 4, Optional.empty()));
   }
 
   @Test

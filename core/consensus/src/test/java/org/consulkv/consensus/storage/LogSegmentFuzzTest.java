@@ -51,7 +51,11 @@ public class LogSegmentFuzzTest extends FuzzTarget {
         assertThat(segment.scan(Long.MAX_VALUE))
             .isEqualTo(
                 new LogSegment.Scan(
-                    scan.last(), scan.term(), scan.intactBytes(), Optional.empty()));
+                    scan.last(),
+                    scan.term(),
+                    scan.intactBytes(),
+                    scan.longestEntryBytes(),
+                    Optional.empty()));
       }
     }
   }

@@ -151,7 +151,9 @@ class YamuxCodecTest {
         "Test.Other, 0, rpc: can't find method Test.Other",
         "raft.append, 0, rpc: can't find service raft.append",
         "Test, 0, rpc: service/method request ill-formed: Test",
-        "Test.Wait, 20000, the request is longer than 16384 bytes"
+        "Test.Wait, 20000, \"the request is longer than 16384 bytes, the limit of the server that"
+            + " received it. For a value or a transaction, raise limits.kv_max_value_size or"
+            + " limits.txn_max_req_len on all servers\""
       })
   void refusesUnknownMethodsAndLongRequests(String method, int length, String error)
       throws MalformedException {
