@@ -14,7 +14,9 @@ import org.consulkv.state.codec.MessageCodec;
 ///
 /// @param <T> type of the rows
 public final class Table<T> {
-  private static final int ROW_BYTES = 128;
+  /// The objects of a short row and its nodes in the trees, with headers of 12 bytes. The count
+  /// only decides what the leader accepts, so another value needs no new state version.
+  private static final int ROW_BYTES = 160;
 
   /// The collector of servers gives whole regions of this size to an array above half of it.
   private static final long REGION_BYTES = 4 << 20;

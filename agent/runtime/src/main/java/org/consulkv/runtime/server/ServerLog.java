@@ -81,6 +81,7 @@ record ServerLog(
       return new ServerLog(
           log, file, Optional.empty(), CompletableFuture.completedFuture(null), Optional.empty());
     }
+    JavaUpdate.warnIfOutdated();
     DataDirectory directory = dependencies.identity().directory().orElseThrow();
     directory.protectRaft();
     ClusterStateFile file = ClusterStateFile.in(directory.raft());

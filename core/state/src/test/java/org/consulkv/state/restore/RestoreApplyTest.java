@@ -150,7 +150,7 @@ class RestoreApplyTest {
     assertThat(driver.store.stagedBytes()).isZero();
     assertThat(driver.store.bytes() - source.store.bytes())
         .as("the row of the restore")
-        .isBetween(1L, 1000L);
+        .isBetween(1L, 1200L);
   }
 
   @Test

@@ -70,7 +70,6 @@ class ApplyMemoryTest {
                 "-XX:+UseSerialGC",
                 "-XX:SurvivorRatio=1000",
                 "-XX:MarkSweepDeadRatio=0",
-                "-XX:+UseCompactObjectHeaders",
                 "-cp",
                 System.getProperty("java.class.path"),
                 ApplyMemoryTest.class.getName(),

@@ -84,7 +84,6 @@ public final class FleetEvents {
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                   "-XX:+UseG1GC",
-                  "-XX:+UseCompactObjectHeaders",
                   "-XX:+ExitOnOutOfMemoryError",
                   "-Xms1g",
                   // The agents divide the shares of one heap, and each needs a view of all
