@@ -27,7 +27,7 @@ updates:
       - { dependency-name: "org.springframework.boot:spring-boot-actuator", versions: ["[4,)"] }
 
   - package-ecosystem: npm
-    directories: [/api/ui, /tests/interop/openapi, /tests/interop/src/test/npm, /tests/lint]
+    directories: [/api/ui, /release/http-api, /tests/interop/openapi, /tests/interop/src/test/npm, /tests/lint]
     schedule: { interval: weekly }
     commit-message: { prefix: build }
     groups:

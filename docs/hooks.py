@@ -7,6 +7,7 @@ import json
 import logging
 import os
 import re
+import subprocess
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -29,6 +30,11 @@ PUBLISHED = {
 }
 # A file that is not Markdown, or a directory, becomes a page with this ending that lists the source code.
 LISTING = ".source.md"
+# The page that renders the OpenAPI description: its place on the site, and the directory in which it is built.
+API = "http-api"
+API_BUILD = ROOT / "target" / API
+# The page that lists the operations, in place of this comment.
+API_LIST = "<!-- the site lists all operations here -->"
 
 FENCE = re.compile(r"\s*```")
 LIST_MARKER = re.compile(r"([-*]|\d+\.) +")
@@ -51,8 +57,28 @@ def linked_file(link, source):
     return (Path(source).parent / unquote(link[2])).resolve()
 
 
+def on_pre_build(config):
+    subprocess.run([ROOT / "release/http-api/build", API_BUILD], check=True)
+
+
+def list_of_operations():
+    """Returns Markdown with a link to each operation of the HTTP API, so that the site's search finds them."""
+    groups = {}
+    for path, methods in json.loads((API_BUILD / "openapi.json").read_text(encoding="utf-8"))["paths"].items():
+        for method, operation in methods.items():
+            tag = operation["tags"][0]
+            link = f"[`{method.upper()} {path}`](../{API}/index.html#/{tag}/{operation['operationId']})"
+            groups.setdefault(tag, []).append(f"| {link} | {operation['summary']} |")
+    parts = ["## Operations", f"Each link opens the [full description](../{API}/index.html) at that operation."]
+    for tag, rows in sorted(groups.items()):
+        parts += [f"### {tag}", "\n".join(["| request | purpose |", "| --- | --- |", *rows])]
+    return "\n\n".join(parts)
+
+
 def on_files(files, config):
-    """Keeps the tools in this directory out of the site, and adds the published files that pages link to."""
+    """Keeps the tools in this directory out of the site, and adds the HTTP API and the files that pages link to."""
+    for file in API_BUILD.iterdir():
+        files.append(File(f"{API}/{file.name}", API_BUILD.parent, config["site_dir"], config["use_directory_urls"]))
     for file in list(files):
         if file.src_uri in ("check", "check-search.mjs", "hooks.py") or file.src_uri.startswith("__pycache__/"):
             files.remove(file)
@@ -93,6 +119,8 @@ def on_page_markdown(markdown, page, config, files):
     if page.file.src_uri.endswith(LISTING):
         return markdown
     markdown = RELATIVE_LINK.sub(lambda link: adapt_link(link, page), markdown)
+    if API_LIST in markdown:
+        markdown = markdown.replace(API_LIST, list_of_operations())
     return "\n".join(map(unescape_pipes, adapt_lists(markdown.split("\n"))))
 
 
@@ -184,7 +212,8 @@ def on_post_build(config):
             target = Path(os.path.normpath(file.parent / unquote(url.path))) if url.path else file
             if target.is_dir():
                 target /= "index.html"
+            has_anchors = target in pages and target.parent != site / API  # a script renders that page
             if not target.is_file() or (
-                url.fragment and target in pages and unquote(url.fragment) not in pages[target].anchors
+                url.fragment and has_anchors and unquote(url.fragment) not in pages[target].anchors
             ):
                 log.warning("%s has the dead link %s", file.relative_to(site), address)
