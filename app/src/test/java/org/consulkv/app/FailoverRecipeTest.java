@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 class FailoverRecipeTest {
 
-  /// The webhook appends to `alerts`, and `database N` listens on 10.0.2.N.
+  /// The webhook appends to `alerts`, and `database N` listens on 10.0.2.N. `fence` and `promote`
+  /// record where clients are sent while they run.
   private static final String CLUSTER =
       """
       trap 'echo "failed in line $LINENO: $BASH_COMMAND"; tail -n 8 alerts ./*.log' ERR
@@ -41,6 +42,8 @@ class FailoverRecipeTest {
       }
       database 1 & first=$!
       database 2 & second=$!
+      printf '#!/bin/sh\\necho "$0 $1 $(consul kv get db/primary)" >>steps\\n' | tee fence >promote
+      chmod +x fence promote
 
       consul secure init -server=10.0.0.1 -load-balancer=10.0.0.10 cluster >init.log 2>&1
       mkdir config
@@ -86,6 +89,7 @@ class FailoverRecipeTest {
 
         kill $second
         await primary 1; await no_standby
+        [ "$(xargs <steps)" = "./fence 10.0.2.2:5432 10.0.2.2:5432 ./promote 10.0.2.1:5432 10.0.2.2:5432" ]
         [ "$(%s)" = 10.0.2.1:5432 ]
         failures() { [ "$(jq -r '.rows[] | select(.Failure).Key' alerts | xargs)" = "$*" ]; }
         await failures db/primary
