@@ -3,6 +3,7 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
@@ -25,6 +26,7 @@ import org.consulkv.http.security.audit.AccessLog;
 import org.consulkv.http.security.audit.AuditLog;
 import org.consulkv.http.ui.UiFiles;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///
@@ -36,6 +38,7 @@ public final class ApiDispatcher implements RequestHandlers {
 
   private final ApiConfig config;
   private final LazyRoutes routes;
+  private final FirstWrites firstWrites = new FirstWrites();
   private final Api api;
   private final RequestIntake intake;
   private final AuditLog audit;
@@ -73,11 +76,16 @@ public final class ApiDispatcher implements RequestHandlers {
     Optional<String> refusal = browsers.refusal(head, channel);
     return refusal.isPresent()
         ? answer(Response.text(403, refusal.get()).errorKind(ErrorKind.BLOCKED).outsideRoutes())
-        : open(head, channel.remoteAddress());
+        : open(head, channel.remoteAddress(), channel.eventLoop());
   }
 
   @Override
   public RequestHandler open(HttpRequest head, SocketAddress client) {
+    return open(head, client, null);
+  }
+
+  /// @param loop null if the request has no connection
+  private RequestHandler open(HttpRequest head, SocketAddress client, @Nullable EventLoop loop) {
     String target = head.uri();
     RequestPath path;
     try {
@@ -100,6 +108,11 @@ public final class ApiDispatcher implements RequestHandlers {
           ? answer(tooLongToRedirect())
           : redirect(method, path.cleaned(), target);
     }
+    FirstWrites.Place place = null;
+    if (loop != null && routes.blocksFor(path.text()) && !method.equals("GET")) {
+      place = firstWrites.enter();
+      place.leaveIfIncomplete(loop);
+    }
     Route route = routes.find(path.text());
     if (route == null) {
       return routes().lacksSlash(path.text())
@@ -108,7 +121,8 @@ public final class ApiDispatcher implements RequestHandlers {
     }
     // The query is parsed now, because a long head has its turn.
     var parsed = RequestHead.parse(api, route, method, path, target, head.headers(), null);
-    return new RouteHandler(parsed, !parsed.isWrite() || writers.contains(client), audit, intake);
+    boolean mayWrite = !parsed.isWrite() || writers.contains(client);
+    return new RouteHandler(parsed, mayWrite, place, audit, intake);
   }
 
   @Override
@@ -131,7 +145,7 @@ public final class ApiDispatcher implements RequestHandlers {
       return Optional.ofNullable(routes.find(path.text()))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
           .map(route -> RequestHead.parse(api, route, method, path, target, headers, origin))
-          .map(head -> new RouteHandler(head, true, audit, intake));
+          .map(head -> new RouteHandler(head, true, null, audit, intake));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }

@@ -26,6 +26,11 @@ final class LazyRoutes {
     return route != null ? route : complete().find(path);
   }
 
+  /// Whether [#find] builds the table for this path, or waits for that.
+  boolean blocksFor(String path) {
+    return complete == null && initial.find(path) == null;
+  }
+
   /// Returns the whole table.
   Routes complete() {
     Routes routes = complete;

@@ -53,12 +53,20 @@ final class RouteHandler implements RequestHandler {
 
   private final RequestHead head;
   private final boolean mayWrite;
+  private final FirstWrites.@Nullable Place place;
   private final AuditLog audit;
   private final RequestIntake intake;
   private @Nullable CompletableFuture<Void> largeAdmitted;
 
   /// @param mayWrite false for a write from outside `allow_write_http_from`
-  RouteHandler(RequestHead head, boolean mayWrite, AuditLog audit, RequestIntake intake) {
+  /// @param place null unless it is one of the [FirstWrites]
+  RouteHandler(
+      RequestHead head,
+      boolean mayWrite,
+      FirstWrites.@Nullable Place place,
+      AuditLog audit,
+      RequestIntake intake) {
+    this.place = place;
     this.head = head;
     this.mayWrite = mayWrite;
     this.audit = audit;
@@ -105,6 +113,14 @@ final class RouteHandler implements RequestHandler {
             audit.isEnabled()
                 ? (plain, its) -> new AuditedExchange(plain, its, audit)
                 : (plain, _) -> plain);
+    if (place == null) {
+      start(request);
+    } else {
+      place.startInTurn(request, () -> start(request));
+    }
+  }
+
+  private void start(ApiRequest request) {
     try {
       Runnable refusal = refusal(request);
       if (refusal != null) {

@@ -196,6 +196,12 @@ final class FakeAgent implements Agent {
         config.tokens());
   }
 
+  /// Some tests need two, also on a machine with one processor.
+  @Override
+  public int eventLoops() {
+    return Math.max(2, Agent.super.eventLoops());
+  }
+
   @Override
   public AgentConfig config() {
     return config;

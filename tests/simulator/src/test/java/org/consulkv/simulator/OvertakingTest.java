@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.simulator.cluster.ClusterSettings;
 import org.consulkv.simulator.cluster.Node;
@@ -16,6 +17,8 @@ import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.overload.Possession;
 import org.consulkv.testkit.seed.Gen;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A caller takes something while other writes wait, and gives it up. Its first request stays open,
 /// as behind a proxy.
@@ -53,6 +56,110 @@ class OvertakingTest {
             }
             assertThat(thing.isTaken(operator)).as("%s", kind).isFalse();
           }
+        });
+  }
+
+  /// Without the stall, the second request is answered before the first one continues.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWriteThatIsLateInItsAgentDoesNotUndoALaterOne(boolean serverStalls) {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          Node agent = operator.cluster().clients().getFirst();
+          List<Possession> things = new ArrayList<>();
+          for (Possession.Kind kind : Possession.Kind.values()) {
+            things.add(Possession.of(kind, operator));
+          }
+          things.add(localService(operator, agent));
+          for (Possession thing : things) {
+            if (serverStalls) {
+              Node leader = operator.cluster().leader().orElseThrow();
+              leader.process().orElseThrow().process().pause(ofSeconds(2));
+              fillQueue(operator, agent);
+            }
+            agent.process().orElseThrow().http().orElseThrow().delay(thing.take(), ofSeconds(1));
+            try (HttpCall take = operator.open(agent, thing.take())) {
+              operator.sleep(ofMillis(700));
+              assertThat(operator.send(agent, thing.giveUp(), PATIENT).status()).isEqualTo(200);
+              Reply reply = take.await(PATIENT);
+              assertThat(reply.isOk() || reply.hadNoEffect()).as("%s: %s", thing, reply).isTrue();
+            }
+            operator.sleep(ofSeconds(3));
+            assertThat(thing.isTaken(operator)).as("%s", thing).isFalse();
+
+            assertThat(operator.send(agent, thing.take(), PATIENT).status()).isEqualTo(200);
+            assertThat(thing.isTaken(operator)).as("%s again", thing).isTrue();
+          }
+        });
+  }
+
+  private static Possession localService(Caller operator, Node agent) {
+    Request register = Request.put("/v1/agent/service/register", "{\"Name\": \"local\"}");
+    assertThat(operator.send(agent, register, PATIENT).status()).isEqualTo(200);
+    return new Possession(
+        register,
+        Request.put("/v1/agent/service/deregister/local", ""),
+        "/v1/catalog/service/local",
+        "local");
+  }
+
+  /// The simulator has one datacenter. So this one is slow, and the other is unknown, which its
+  /// server reports at once.
+  @Test
+  void aWriteDoesNotWaitForOneToAnotherDatacenter() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          Node agent = operator.cluster().leader().orElseThrow();
+          for (Possession.Kind kind : Possession.Kind.values()) {
+            Possession thing = Possession.of(kind, operator);
+            operator.cluster().logs().setCommandCost(ofSeconds(3));
+            try (HttpCall take = operator.open(agent, thing.take())) {
+              operator.sleep(APART);
+              String target = thing.giveUp().target();
+              Request elsewhere =
+                  Request.put(
+                      target + (target.contains("?") ? "&" : "?") + "dc=dc2",
+                      thing.giveUp().body());
+              Reply reply = operator.send(agent, elsewhere, ofSeconds(1));
+              if (target.startsWith("/v1/agent/")) { // these ignore the parameter
+                assertThat(reply.status()).as("%s: %s", kind, reply).isEqualTo(Reply.LOST);
+              } else {
+                assertThat(reply.text()).as("%s", kind).contains("No path to datacenter");
+              }
+              assertThat(take.await(PATIENT).status()).as("%s", kind).isEqualTo(200);
+            }
+            operator.cluster().logs().setCommandCost(Duration.ZERO);
+            operator.sleep(ofSeconds(5));
+          }
+        });
+  }
+
+  @Test
+  void theDatacenterInTheBodyDecidesTheOrder() {
+    Script.run(
+        new Gen(1, 1),
+        CLUSTER,
+        operator -> {
+          Node agent = operator.cluster().leader().orElseThrow();
+          String body = "{\"Node\": \"n\", \"Address\": \"10.1.0.9\", \"Datacenter\": \"%s\"}";
+          operator.cluster().logs().setCommandCost(ofSeconds(3));
+          try (HttpCall take =
+              operator.open(agent, Request.put("/v1/catalog/register", body.formatted("dc1")))) {
+            operator.sleep(APART);
+            Request elsewhere = Request.put("/v1/catalog/deregister", body.formatted("dc2"));
+            assertThat(operator.send(agent, elsewhere, ofSeconds(1)).text())
+                .contains("No path to datacenter");
+            Request here = Request.put("/v1/catalog/deregister?dc=dc1", body.formatted(""));
+            assertThat(operator.send(agent, here, PATIENT).status()).isEqualTo(200);
+            assertThat(take.await(PATIENT).status()).isEqualTo(200);
+          }
+          operator.cluster().logs().setCommandCost(Duration.ZERO);
+          assertThat(operator.retry(Request.get("/v1/catalog/nodes")).text())
+              .doesNotContain("10.1.0.9");
         });
   }
 

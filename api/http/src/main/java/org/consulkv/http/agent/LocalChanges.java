@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.runtime.Agent;
+import org.consulkv.server.engine.operation.OvertakenWrites;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 
@@ -16,6 +17,9 @@ import org.consulkv.server.engine.permission.Permission;
 /// Threading: thread-safe.
 public final class LocalChanges {
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
+  /// Remembers about a thousand removals.
+  private final OvertakenWrites overtaken = new OvertakenWrites(320 << 10);
 
   private final Agent agent;
   private final Executor mayBlock;
@@ -34,6 +38,7 @@ public final class LocalChanges {
     Caller caller = request.caller();
     Runnable authorization = () -> caller.require(needed.get());
     authorization.run();
+    refuseIfOvertaken(request);
     apply(request, () -> agent.registrations().authorized(authorization, change));
   }
 
@@ -42,6 +47,15 @@ public final class LocalChanges {
     request.follow(
         CompletableFuture.runAsync(change, mayBlock),
         _ -> request.follow(synced(), _ -> request.ok()));
+  }
+
+  /// Refuses a write that would undo a later one through this agent, and remembers what it gives
+  /// up. Each process counts as a writer of its own, because it cannot give up another's instance.
+  void refuseIfOvertaken(ApiRequest request) {
+    String writer = request.caller().accessor() + "/" + RegistrantHeader.idOf(request) + "/";
+    long ageNanos = request.passes().age().toNanos();
+    long nowNanos = agent.clock().nanos();
+    overtaken.admit(writer, request.passes().subjects(), nowNanos - ageNanos, nowNanos);
   }
 
   /// Completes when the changes so far are in the catalog, or after two seconds.

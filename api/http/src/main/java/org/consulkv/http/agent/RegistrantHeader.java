@@ -21,6 +21,12 @@ final class RegistrantHeader {
 
   private RegistrantHeader() {}
 
+  /// Returns empty if the header is missing or malformed, for routes that may ignore it.
+  static String idOf(ApiRequest request) {
+    Matcher parts = FORMAT.matcher(request.header(NAME));
+    return parts.matches() ? parts.group(1) : "";
+  }
+
   /// @throws ApiException if the header is malformed
   static Registrant of(ApiRequest request) {
     String value = request.header(NAME);

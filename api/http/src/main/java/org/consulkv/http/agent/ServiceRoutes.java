@@ -270,7 +270,10 @@ public final class ServiceRoutes {
                 request,
                 () -> permissions.toChangeService(id),
                 () -> registrations.maintainService(id, enable, reason, request.head().token())),
-        () -> agentless.maintain(request, id, enable, reason));
+        () -> {
+          changes.refuseIfOvertaken(request); // its operation does not carry its delay
+          agentless.maintain(request, id, enable, reason);
+        });
   }
 
   private void maintainNode(ApiRequest request) {

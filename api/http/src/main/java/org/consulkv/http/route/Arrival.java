@@ -25,6 +25,13 @@ public record Arrival(long turnWaitNanos, Duration delay, boolean isAbandoned) {
     return new Arrival(waitNanos, delay, isAbandoned);
   }
 
+  /// For a write that has waited for a later one. It keeps its true age, for which it is refused.
+  ///
+  /// @param waited how long it had been in this agent when its handler was called
+  Arrival overtaken(Duration waited) {
+    return new Arrival(0, waited, isAbandoned);
+  }
+
   /// @param sinceArrival how long the request has been in this agent
   Arrival observed(Duration sinceArrival, boolean hasClientLeft) {
     Duration waited = sinceArrival.minusNanos(turnWaitNanos);

@@ -2,6 +2,7 @@ package org.consulkv.http.route;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -30,6 +31,7 @@ import org.consulkv.server.engine.log.ReplayedException;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -75,23 +77,48 @@ public final class GatewayPasses implements Admission, Consumer<Caller> {
   /// Begins the first pass, which forwards the request or calls its endpoint. A write waits until
   /// those that must precede it are answered.
   public void serve() {
-    if (request.isWrite()) {
-      if (request.route().has(Route.Trait.ORDERED) || request.route().has(Route.Trait.PRESENCE)) {
-        // A reset closes the socket as soon as this request has been read.
-        arrival = arrival.observed(request.exchange().sinceArrival(), false);
-      }
-      turn = request.api().writeOrder().enter(request);
+    if (!request.isWrite()) {
+      serveNow();
+      return;
     }
-    if (turn == null || turn.start().state() == Future.State.SUCCESS) {
+    // A reset closes the socket as soon as this request has been read.
+    Duration waited = isTimed() ? waitBeforeHandler() : Duration.ZERO;
+    arrival = arrival.observed(waited, false);
+    WriteOrder.Turn own =
+        request.api().writeOrder().enter(request, request.startNanos() - waited.toNanos());
+    turn = own;
+    if (own == null || own.start().state() == Future.State.SUCCESS) {
       serveNow();
       return;
     }
     request.follow(
-        turn.start(),
+        own.start(),
         _ -> {
-          arrival = arrival.afterTurn(request.nanosHere());
+          arrival =
+              own.isOvertaken()
+                  ? arrival.overtaken(waited)
+                  : arrival.afterTurn(request.nanosHere());
           serveNow();
         });
+  }
+
+  /// Whether the write must not undo a newer one. Measuring its delay takes a system call.
+  private boolean isTimed() {
+    Route route = request.route();
+    WriteSubjects subjects = route.subjects();
+    return route.has(Route.Trait.ORDERED)
+        || route.has(Route.Trait.PRESENCE)
+        || (subjects != null && subjects.isTimed().test(request));
+  }
+
+  private Duration waitBeforeHandler() {
+    Duration waited = request.exchange().sinceArrival().minusNanos(request.nanosHere());
+    return waited.isNegative() ? Duration.ZERO : waited;
+  }
+
+  /// The things that this write changes; empty if its order is not kept.
+  public List<WriteSubject> subjects() {
+    return turn == null ? List.of() : turn.subjects();
   }
 
   void endTurn() {

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.server.engine.error.OverloadException;
+import org.consulkv.server.engine.operation.OvertakenWrites;
 import org.consulkv.server.engine.operation.WriteSubject;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **The rule.** A write starts only when the earlier ones are answered that have a [WriteSubject]
 /// in common with it, if one of the two gives that up. So they are never on their way together,
-/// whatever lies between this agent and the log. All other writes start at once.
+/// whatever lies between this agent and the log. All other writes start at once, and so do those to
+/// different datacenters, whose subjects differ.
+///
+/// **Late writes.** A write can get here after a later one, as when its event loop did not run. It
+/// then [is overtaken][Turn#isOvertaken], and [OvertakenWrites] refuses it where it would run.
 ///
 /// **The cost.** Subjects may need parsing, so they are found only while a token has several open
 /// writes of which one may give something up. A write that gives a subject up replaces the earlier
@@ -89,11 +94,13 @@ public final class WriteOrder {
     private final String token;
     private final Writer writer;
     private final boolean mayGiveUp;
+    private final long arrivalNanos;
     private final Supplier<List<WriteSubject>> source;
     private List<WriteSubject> subjects = List.of();
     private CompletableFuture<Void> start = NOW;
     private boolean isOpen = true;
     private boolean isExamined;
+    private boolean isOvertaken;
 
     /// Its neighbours in the list of its [Writer], until it is examined.
     private @Nullable Turn older;
@@ -104,7 +111,12 @@ public final class WriteOrder {
     private @Nullable CompletableFuture<Void> ended;
 
     private Turn(
-        String token, Writer writer, boolean mayGiveUp, Supplier<List<WriteSubject>> source) {
+        String token,
+        Writer writer,
+        boolean mayGiveUp,
+        long arrivalNanos,
+        Supplier<List<WriteSubject>> source) {
+      this.arrivalNanos = arrivalNanos;
       this.token = token;
       this.writer = writer;
       this.mayGiveUp = mayGiveUp;
@@ -114,6 +126,16 @@ public final class WriteOrder {
     /// Completes when the write may start, or fails if its caller has too many that wait.
     CompletableFuture<Void> start() {
       return start;
+    }
+
+    /// Whether it waits for a write that has clearly arrived at this agent after it.
+    boolean isOvertaken() {
+      return isOvertaken;
+    }
+
+    /// May parse the request.
+    List<WriteSubject> subjects() {
+      return source.get();
     }
 
     void end() {
@@ -172,7 +194,11 @@ public final class WriteOrder {
     /// A write that is refused enters no lane, because it ends before those that it would replace.
     private void queue(Supplier<CallerId> sender, long bodyBytes) {
       examine();
-      var ends = earlier().stream().map(Turn::ended).toArray(CompletableFuture[]::new);
+      Set<Turn> earlier = earlier();
+      isOvertaken =
+          earlier.stream()
+              .anyMatch(it -> it.arrivalNanos - arrivalNanos >= OvertakenWrites.MIN_AGE_NANOS);
+      var ends = earlier.stream().map(Turn::ended).toArray(CompletableFuture[]::new);
       if (ends.length > 0) {
         CallerId caller = sender.get();
         long slots = 1 + bodyBytes / BYTES_PER_SLOT;
@@ -223,7 +249,9 @@ public final class WriteOrder {
   }
 
   /// Returns null unless it is a write of this agent's own client, whose order is kept.
-  @Nullable Turn enter(ApiRequest request) {
+  ///
+  /// @param arrivalNanos when it has reached this agent's machine
+  @Nullable Turn enter(ApiRequest request, long arrivalNanos) {
     WriteSubjects subjects = request.route().subjects();
     if (subjects == null || request.origin().isPresent()) {
       return null;
@@ -231,22 +259,24 @@ public final class WriteOrder {
     return enter(
         request.effectiveToken(),
         subjects.mayGiveUp().test(request),
+        arrivalNanos,
         subjects.of(request),
         () -> RequestBudget.knownCallerId(request),
         request.exchange().bodyLength());
   }
 
   /// @param mayGiveUp false only if no subject is given up
-  /// @param subjects called at most once, on any thread; must not throw
+  /// @param subjects called on any thread; must not throw
   /// @param caller called at once if the write must wait
   synchronized Turn enter(
       String token,
       boolean mayGiveUp,
+      long arrivalNanos,
       Supplier<List<WriteSubject>> subjects,
       Supplier<CallerId> caller,
       long bodyBytes) {
     Writer writer = writers.computeIfAbsent(token, _ -> new Writer());
-    var turn = new Turn(token, writer, mayGiveUp, subjects);
+    var turn = new Turn(token, writer, mayGiveUp, arrivalNanos, subjects);
     writer.mayGiveUp += mayGiveUp ? 1 : 0;
     if (++writer.open == 1 || writer.mayGiveUp == 0) {
       writer.append(turn);

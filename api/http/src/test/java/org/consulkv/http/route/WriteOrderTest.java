@@ -22,7 +22,7 @@ class WriteOrderTest {
 
   private WriteOrder.Turn enter(String token, List<WriteSubject> subjects, long bodyBytes) {
     boolean givesUp = subjects.stream().anyMatch(WriteSubject::isGivenUp);
-    return order.enter(token, givesUp, () -> subjects, () -> CallerId.ofToken(token), bodyBytes);
+    return order.enter(token, givesUp, 0, () -> subjects, () -> CallerId.ofToken(token), bodyBytes);
   }
 
   @Test

@@ -16,7 +16,6 @@ import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.RegisterBody;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -30,11 +29,8 @@ public record RegisterRoutes(String datacenter) {
     routes
         .at("/v1/catalog/register")
         .mayHavePriority(RegisterRoutes::mayFailCheck)
-        .orderedBy(
-            WriteSubjects.ofBody(
-                RegisterRoutes::mayFailCheck,
-                body -> WriteSubject.of(registration(body).command())))
-        .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
+        .orderedBy(WriteSubjects.ofCommand(RegisterRoutes::mayFailCheck, this::registration))
+        .with(Route.Trait.RETRYABLE)
         .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::register)
         .describe(
             "registerInCatalog", "Write a node, a service and checks to the catalog", ApiType.BOOL)
@@ -43,10 +39,8 @@ public record RegisterRoutes(String datacenter) {
     routes
         .at("/v1/catalog/deregister")
         .mayHavePriority(_ -> true)
-        .orderedBy(
-            WriteSubjects.ofBody(
-                _ -> true, body -> WriteSubject.of(deregistration(body).command())))
-        .with(Route.Trait.RETRYABLE, Route.Trait.ORDERED)
+        .orderedBy(WriteSubjects.ofCommand(_ -> true, RegisterRoutes::deregistration))
+        .with(Route.Trait.RETRYABLE)
         .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::deregister)
         .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
         .documentsBody(ApiType.DEREGISTRATION)

@@ -221,4 +221,9 @@ public final class KvParameters {
             ? WriteSubject.acquisition(key, query.first(Parameter.ACQUIRE))
             : WriteSubject.key(key));
   }
+
+  static boolean namesSession(ApiRequest request) {
+    QueryString query = request.query();
+    return !query.isEmpty() && (query.has(Parameter.ACQUIRE) || query.has(Parameter.RELEASE));
+  }
 }

@@ -96,7 +96,9 @@ public final class KvRoutes {
                 .preferred("/v1/kv/{key}")
                 .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED, Route.Trait.RETRYABLE)
                 .mayHavePriority(KvRoutes::mayConcernLock)
-                .orderedBy(WriteSubjects.ofTarget(KvRoutes::mayConcernLock, KvParameters::subjects))
+                .orderedBy(
+                    WriteSubjects.ofTarget(KvRoutes::mayConcernLock, KvParameters::subjects)
+                        .timedIf(KvParameters::namesSession))
                 .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",

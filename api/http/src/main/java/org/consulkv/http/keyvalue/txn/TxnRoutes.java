@@ -78,7 +78,7 @@ public final class TxnRoutes {
         .with(Route.Trait.RETRYABLE)
         .mayHavePriority(TxnRoutes::mayHavePriority)
         .orderedBy(
-            new WriteSubjects(
+            WriteSubjects.of(
                 request ->
                     RequestBudget.mentions(
                         request, WriteSubjects.MAX_EXAMINED_BYTES, RELEASE_WORDS),

@@ -39,7 +39,16 @@ public final class OvertakenWrites {
   private final NavigableMap<String, Open> waiting = new ConcurrentSkipListMap<>();
 
   /// By accessor and path.
-  private final BoundedCache<String, Long> givenUpNanos = new BoundedCache<>(() -> LIMIT_BYTES);
+  private final BoundedCache<String, Long> givenUpNanos;
+
+  public OvertakenWrites() {
+    this(LIMIT_BYTES);
+  }
+
+  /// @param limitBytes the memory for the subjects that were given up
+  public OvertakenWrites(long limitBytes) {
+    givenUpNanos = new BoundedCache<>(() -> limitBytes);
+  }
 
   /// Records a write that is about to run.
   ///

@@ -154,6 +154,11 @@ public record WriteSubject(String path, boolean isGivenUp) {
     return registrant == 0 ? this : child(Long.toString(registrant));
   }
 
+  /// For an agent, whose clients write to several datacenters.
+  public WriteSubject in(String datacenter) {
+    return new WriteSubject(part(FoldedName.fold(datacenter)) + "/" + path, isGivenUp);
+  }
+
   public WriteSubject givenUp() {
     return givenUpIf(true);
   }

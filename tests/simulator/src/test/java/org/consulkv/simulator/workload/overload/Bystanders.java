@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consulkv.ports.Invariant;
+import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.cluster.Node;
 import org.consulkv.simulator.http.HttpCall;
 import org.consulkv.simulator.http.Reply;
@@ -114,10 +115,19 @@ final class Bystanders {
     sleepUntil(owner, schedule.startNanos());
     while (owner.world().nowNanos() < schedule.calmNanos()) {
       Reply givenUp;
+      boolean startsLate = owner.random().chance(0.3);
+      if (startsLate) {
+        Duration delay = owner.random().between(ofMillis(600), ofSeconds(2));
+        owner
+            .agent()
+            .process()
+            .flatMap(AgentProcess::http)
+            .ifPresent(port -> port.delay(thing.take(), delay));
+      }
       try (HttpCall take = owner.open(owner.agent(), thing.take())) {
         owner.sleep(APART.multipliedBy(3));
         Node agent =
-            owner.random().chance(0.5)
+            startsLate || owner.random().chance(0.5)
                 ? owner.agent()
                 : owner.random().pick(owner.cluster().nodes());
         givenUp = owner.send(agent, thing.giveUp(), PATIENT);
