@@ -44,6 +44,7 @@ import org.consulkv.runtime.diagnostics.CertificateProbe;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
 import org.consulkv.runtime.diagnostics.ForeignMembers;
+import org.consulkv.runtime.diagnostics.MissedTimeReports;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.diagnostics.OverloadMonitor;
 import org.consulkv.runtime.diagnostics.OverloadRows;
@@ -263,7 +264,7 @@ record ClusterNode(
     operations.add(AclReplication.OPERATIONS);
     operations.add(QueryFailover.OPERATIONS);
     operations.add(ClusterUpgrade.OPERATIONS);
-    operations.add(List.of(OverloadRows.OPERATION));
+    operations.add(List.of(OverloadRows.OPERATION, MissedTimeReports.operation(claims)));
     return operations;
   }
 

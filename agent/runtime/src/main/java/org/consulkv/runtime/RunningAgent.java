@@ -47,6 +47,7 @@ import org.consulkv.routing.tls.NodeClaims;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
+import org.consulkv.runtime.diagnostics.MissedTimeReports;
 import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.diagnostics.OverloadMonitor;
 import org.consulkv.runtime.diagnostics.OverloadRows;
@@ -156,12 +157,24 @@ public final class RunningAgent implements Agent {
             episode -> rows.ifPresent(it -> it.add(episode)),
             metrics,
             dependencies.clock());
+    var missedTime =
+        new MissedTimeReports(
+            config.node().name(),
+            admission(),
+            dependencies.resources().expiry(),
+            node.operations(),
+            node.tokens()::agent);
     overloadSampling =
         PeriodicTask.every(
                 "overload_monitor",
                 dependencies.timers(),
                 OverloadMonitor.INTERVAL,
-                overloads::sample)
+                () -> {
+                  if (!config.role().server()) {
+                    missedTime.send();
+                  }
+                  overloads.sample();
+                })
             .on(dependencies.resources().blocking());
     diagnostics =
         node.startDiagnostics(

@@ -129,6 +129,7 @@ final class ClusterComponents {
         .provide(SafetySnapshots.class, engine.safety)
         .provide(SnapshotOperations.class, snapshots)
         .provide(ClusterMembers.class, context.pool())
+        .provide(ForwarderMonitor.class, forwarders)
         .provide(RaftOperations.class, raft)
         .provide(Autopilot.class, autopilot)
         .provide(AutopilotConfigStore.class, autopilotConfig);

@@ -10,13 +10,16 @@ import java.util.function.Consumer;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.simulator.cluster.ClusterSettings;
 import org.consulkv.simulator.cluster.Node;
+import org.consulkv.simulator.http.HttpPort;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.log.LogSettings;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.testkit.seed.Gen;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Expiry needs evidence (ADR 0880): a holder that renews in time keeps what it holds through a
 /// fault of the agents, and one that dies loses it within the bound.
@@ -201,6 +204,64 @@ class ExpiryTest {
           assertThat(holder.die(() -> overloaded.missed(Duration.ZERO)))
               .isBetween(longest, longest.plusMillis(500));
         });
+  }
+
+  /// The holder's renewals do not get through, as when the kernel turns its connections away.
+  @ParameterizedTest
+  @EnumSource
+  void survivesACongestionOfItsClientAgent(Subject subject) {
+    run(
+        3,
+        operator -> {
+          Node agent = operator.cluster().clients().getFirst();
+          var holder = new Holder(operator, agent, subject);
+          for (int i = 0; i < PAUSE.dividedBy(ofMillis(100)); i++) {
+            congest(agent);
+            operator.sleep(ofMillis(100));
+          }
+          holder.renewFor(ofSeconds(15));
+          assertThat(holder.hasExpired()).isFalse();
+          assertThat(holder.die(() -> {})).isBetween(LIFETIME, LIFETIME.plusMillis(500));
+        });
+  }
+
+  @Test
+  void expiresAfterTheLongestExtensionWhileAClientAgentIsCongested() {
+    run(
+        1,
+        operator -> {
+          Node agent = operator.cluster().clients().getFirst();
+          var holder = new Holder(operator, agent, Subject.SESSION);
+          Duration longest = LIFETIME.plus(ExpiryGuard.MAX_EXTENSION);
+          assertThat(holder.die(() -> congest(agent))).isBetween(longest, longest.plusMillis(500));
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void isNotExtendedByAClientAgentThatIsOnlyOverloadedOrOnlyPaused(boolean isOverloaded) {
+    run(
+        1,
+        operator -> {
+          Node agent = operator.cluster().clients().getFirst();
+          var holder = new Holder(operator, leader(operator), Subject.SESSION);
+          Runnable fault =
+              isOverloaded ? () -> overload(agent) : () -> guard(agent).missed(Duration.ZERO);
+          assertThat(holder.die(fault)).isBetween(LIFETIME, LIFETIME.plusMillis(500));
+        });
+  }
+
+  /// Does what the listener does in a storm of TLS connections, which the simulator lacks.
+  private static void congest(Node agent) {
+    overload(agent);
+    guard(agent).missed(Duration.ZERO);
+  }
+
+  private static void overload(Node agent) {
+    HttpPort port = agent.process().orElseThrow().http().orElseThrow();
+    for (int i = 0; i < 10; i++) {
+      port.timeOutHandshake();
+    }
   }
 
   @ParameterizedTest

@@ -113,6 +113,7 @@ public record OperationExample(
           case "members.is-agent" -> action("operator = \"write\"", "", 1, node);
           case "members.restart" -> action(ownNode, "", 1, node, 2, 1);
           case "node.fence" -> action(ownNode, "", 1, node);
+          case "overload.missed" -> action(ownNode, "", 1, node);
           case "overload.report" -> action("operator = \"write\"", "", 1, node, 4, "summary");
           case "query.execute" -> read(READ, ADDRESS, 1, "q", 2, Message.of());
           case "query.fail-over" ->

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.peer.ServerClient;
@@ -88,6 +91,18 @@ public final class ForwarderMonitor {
   public synchronized void stop() {
     leads = false;
     forwarders.clear();
+  }
+
+  /// Takes the report of a client agent, which the leader cannot call. Visits all members.
+  ///
+  /// @throws ApiException unless the node is a client agent
+  void clientAgentMissed(String node, Duration missed) {
+    if (pool.members().stream()
+        .noneMatch(it -> it.server().isEmpty() && FoldedName.same(it.name(), node))) {
+      throw new ApiException(
+          ErrorKind.CONFLICT, "the leader knows no client agent with this node name");
+    }
+    guard.missed(missed);
   }
 
   private synchronized void tick() {
