@@ -26,7 +26,7 @@ final class Certificates implements AutoCloseable {
   private Certificates(Path folder) throws IOException {
     this.folder = folder;
     nativeContext =
-        builder()
+        builder(authority())
             .endpointIdentificationAlgorithm(null) // engines have no peer name, so none resumes
             .option(OpenSslContextOption.GROUPS, new String[] {"x25519", "secp256r1"})
             .build();
@@ -66,11 +66,15 @@ final class Certificates implements AutoCloseable {
 
   /// Returns a context for the JDK's clients.
   SSLContext jdkContext() throws IOException {
-    return ((JdkSslContext) builder().sslProvider(SslProvider.JDK).build()).context();
+    return jdkContext(authority());
   }
 
-  private SslContextBuilder builder() {
-    return SslContextBuilder.forClient().trustManager(authority().toFile());
+  static SSLContext jdkContext(Path authority) throws IOException {
+    return ((JdkSslContext) builder(authority).sslProvider(SslProvider.JDK).build()).context();
+  }
+
+  private static SslContextBuilder builder(Path authority) {
+    return SslContextBuilder.forClient().trustManager(authority.toFile());
   }
 
   @Override

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 
 /// A process that keeps sessions and TTL checks alive, so that a busy generator cannot delay them.
 ///
@@ -38,10 +40,17 @@ public final class Heartbeats implements AutoCloseable {
   /// @param ports the HTTP ports of agents on the loopback address
   /// @param paths each gets an empty PUT; number `i` starts with agent `i` modulo their number
   public Heartbeats(List<Integer> ports, List<String> paths) throws IOException {
+    this(ports, paths, Optional.empty());
+  }
+
+  /// @param authority if present, the ports are those of HTTPS, and each request gets a new
+  ///   connection
+  Heartbeats(List<Integer> ports, List<String> paths, Optional<Path> authority) throws IOException {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    authority.ifPresent(file -> command.add("-Dauthority=" + file));
     command.add(Heartbeats.class.getName());
     command.add(ports.stream().map(String::valueOf).collect(Collectors.joining(",")));
     command.addAll(paths);
@@ -63,6 +72,9 @@ public final class Heartbeats implements AutoCloseable {
   public static void main(String[] args) throws IOException {
     List<Integer> ports = Stream.of(args[0].split(",", -1)).map(Integer::valueOf).toList();
     int count = args.length - 1;
+    String authority = System.getProperty("authority");
+    SSLSocketFactory tls =
+        authority == null ? null : Certificates.jdkContext(Path.of(authority)).getSocketFactory();
     for (int i = 0; i < count; i++) {
       int number = i;
       byte[] address = {127, 2, (byte) (i / 200), (byte) (1 + i % 200)};
@@ -73,7 +85,14 @@ public final class Heartbeats implements AutoCloseable {
             LockSupport.parkNanos(INTERVAL.toNanos() * number / count);
             byte[] request = Requests.putOnce(args[number + 1], "").array();
             for (int agent = number; ; agent++) {
-              sendUntilFailure(source, ports.get(agent % ports.size()), request);
+              int port = ports.get(agent % ports.size());
+              if (tls == null) {
+                sendUntilFailure(source, port, request);
+              } else {
+                while (sendOverNewConnection(tls, source, port, request)) {
+                  LockSupport.parkNanos(INTERVAL.toNanos());
+                }
+              }
               FAILED.incrementAndGet();
               LockSupport.parkNanos(RETRY_PAUSE.toNanos());
             }
@@ -92,10 +111,7 @@ public final class Heartbeats implements AutoCloseable {
     long startNanos = System.nanoTime();
     SENT.incrementAndGet();
     try (var socket = new Socket()) {
-      socket.bind(new InetSocketAddress(source, 0));
-      socket.setSoTimeout((int) INTERVAL.toMillis());
-      socket.connect(
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), port), (int) INTERVAL.toMillis());
+      connect(socket, source, port);
       while (ask(socket, request) == 200) {
         SLOWEST_NANOS.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
         LockSupport.parkNanos(INTERVAL.toNanos());
@@ -105,6 +121,30 @@ public final class Heartbeats implements AutoCloseable {
     } catch (IOException e) {
       // The caller counts it like an error status.
     }
+  }
+
+  /// Returns whether the request has succeeded.
+  private static boolean sendOverNewConnection(
+      SSLSocketFactory tls, InetAddress source, int port, byte[] request) {
+    long startNanos = System.nanoTime();
+    SENT.incrementAndGet();
+    try (Socket socket = tls.createSocket()) {
+      connect(socket, source, port);
+      if (ask(socket, request) != 200) {
+        return false;
+      }
+      SLOWEST_NANOS.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
+      return true;
+    } catch (IOException _) {
+      return false; // the caller counts it like an error status
+    }
+  }
+
+  private static void connect(Socket socket, InetAddress source, int port) throws IOException {
+    socket.bind(new InetSocketAddress(source, 0));
+    socket.setSoTimeout((int) INTERVAL.toMillis());
+    socket.connect(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port), (int) INTERVAL.toMillis());
   }
 
   /// Sends a request, and returns the status of its response.

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -89,9 +90,7 @@ record Storm(Load load, Variant variant) implements Scenario {
     try (var generator = new OpenLoop(target(cluster), log)) {
       double capacity = capacity(generator);
       report.add("capacity", capacity, "%.0f/s; %d failures", capacity, log.patientFailures());
-      List<Integer> ports =
-          cluster.entries().stream().map(agent -> agent.http().getPort()).toList();
-      try (var heartbeats = new Heartbeats(ports, createBystanders(cluster))) {
+      try (var heartbeats = startBystanders(cluster)) {
         Health before = awaitHealthy(cluster);
         ServerProcess leader = cluster.servers().leader();
         for (ServerProcess server : cluster.servers().all()) {
@@ -201,6 +200,16 @@ record Storm(Load load, Variant variant) implements Scenario {
         client.sendOk(AgentlessInstances.registration(instance, 8080, "1h", "passing"));
       }
     }
+  }
+
+  private static Heartbeats startBystanders(StormCluster cluster) throws IOException {
+    boolean reconnect = Boolean.getBoolean("tlsBystanders");
+    return new Heartbeats(
+        cluster.entries().stream()
+            .map(it -> (reconnect ? it.https() : it.http()).getPort())
+            .toList(),
+        createBystanders(cluster),
+        reconnect ? Optional.of(cluster.certificates().authority()) : Optional.empty());
   }
 
   /// Acquires the locks and registers the instances. Returns the paths that keep them alive.
