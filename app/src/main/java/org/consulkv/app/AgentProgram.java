@@ -147,6 +147,7 @@ final class AgentProgram {
         announceDns(dns);
         config.addresses().http().forEach(address -> announce(address, "HTTP"));
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));
+        config.proxyProtocol().addresses().forEach(address -> announce(address, "PROXY protocol"));
         agent.onReload(http::prepare);
         agent.awaitStart();
 

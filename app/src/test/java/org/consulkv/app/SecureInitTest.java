@@ -38,9 +38,9 @@ class SecureInitTest {
 
   @ParameterizedTest
   @CsvSource({
-    "10.0.0.,consul.example.com,secure_dns_san,10.0.0.3:8501,https://consul.example.com:8501",
-    "10.0.0.,10.0.0.10,secure_ip_san,10.0.0.3:8501,https://10.0.0.10:8501",
-    "fd00::,fd00::10,secure_ip_san,[fd00::3]:8501,https://[fd00::10]:8501"
+    "10.0.0.,consul.example.com,secure_dns_san,10.0.0.3:8504,https://consul.example.com:8501",
+    "10.0.0.,10.0.0.10,secure_ip_san,10.0.0.3:8504,https://10.0.0.10:8501",
+    "fd00::,fd00::10,secure_ip_san,[fd00::3]:8504,https://[fd00::10]:8501"
   })
   void writesTheFilesForALoadBalancer(
       String network, String balancer, String key, String backend, String url) {
@@ -49,6 +49,7 @@ class SecureInitTest {
     assertThat(folder.resolve("server.hcl"))
         .content()
         .contains("bootstrap_expect = 3", "agentless", key + " = [\"" + balancer + "\"]");
+    assertThat(folder.resolve("server.hcl")).content().contains("balancers = [\"" + balancer);
     assertThat(folder.resolve("haproxy.cfg")).content().endsWith(" " + backend + "\n");
     assertThat(folder.resolve("cli.env")).content().contains(url, folder + "/management.token");
     assertValid();
@@ -72,6 +73,10 @@ class SecureInitTest {
           -server=10.0.0.1 -load-balancer=consul.example.com:8501 | or a port
           -server=10.0.0.1 -load-balancer=10.0.0.300 | Invalid -load-balancer
           -server=10.0.0.1 -load-balancer=10.0.0.1 | both listen
+          -server=10.0.0.1 -load-balancer-source=10.0.0.10 | needs -load-balancer
+          -server=10.0.0.1 -load-balancer=lb -load-balancer-source=10.0.0.0/33 | Give an IP address
+          -server=10.0.0.1 -load-balancer=lb -load-balancer-source=0.0.0.0/0 | only balancers
+          -server=fd00::1 -load-balancer=10.0.0.10 | -load-balancer-source
           -server=10.0.0.1 -datacenter=eu.west | -datacenter can only contain
           """)
   void refusesAddressesThatCannotWorkAndWritesNothing(String options, String message) {
@@ -86,6 +91,32 @@ class SecureInitTest {
   })
   void warnsAboutAPoorNumberOfServers(String options, String warning) {
     assertThat(init(options)).startsWith("0 ").contains(warning);
+  }
+
+  @Test
+  void admitsTheAddressesFromWhichTheBalancerConnects() {
+    assertThat(init(SERVERS + " -load-balancer=192.0.2.1 -load-balancer-source=10.0.0.16/28"))
+        .startsWith("0 ");
+    assertThat(folder.resolve("server.hcl")).content().contains("balancers = [\"10.0.0.16/28\"]");
+    assertThat(folder.resolve("haproxy.cfg")).content().doesNotContain("source ");
+    assertValid();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          proxy_protocol { port = 8504 } | list your load balancers
+          proxy_protocol { balancers = ["lb"] } | needs proxy_protocol.port
+          proxy_protocol { port = 8504, balancers = ["10.0.0.300"] } | is not an IP address
+          proxy_protocol { port = 8504, balancers = ["lb:8501"] } | is not an IP address
+          proxy_protocol { port = 8501, balancers = ["lb"] } | cannot both use port 8501
+          proxy_protocol { port = 8504, balancers = ["lb"] } ports { https = -1 } | set ports.https
+          """)
+  void validateRefusesAPortForBalancersThatCannotWork(String setting, String message)
+      throws IOException {
+    assertThat(validateWith(setting)).startsWith("1 ").contains(message);
   }
 
   @Test

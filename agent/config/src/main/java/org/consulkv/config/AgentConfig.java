@@ -13,6 +13,7 @@ import org.consulkv.config.api.HttpConfig;
 import org.consulkv.config.api.KvConfig;
 import org.consulkv.config.api.LastKnownConfig;
 import org.consulkv.config.api.LimitConfig;
+import org.consulkv.config.api.ProxyProtocolConfig;
 import org.consulkv.config.api.UiConfig;
 import org.consulkv.config.api.WatchConfig;
 import org.consulkv.config.api.WatchConfigBuilder;
@@ -60,6 +61,7 @@ public record AgentConfig(
     JoinConfig join,
     LimitConfig limits,
     HttpConfig http,
+    ProxyProtocolConfig proxyProtocol,
     DnsConfig dns,
     UiConfig ui,
     QueryConfig queries,
@@ -102,16 +104,18 @@ public record AgentConfig(
     ProcessConfig process = ProcessConfig.of(values);
     RoleConfig role = RoleConfig.of(values);
     PortConfig ports = PortConfig.of(values);
+    AddressConfig addresses = AddressConfig.of(values, started, ports);
     return new AgentConfig(
         node,
         role,
-        AddressConfig.of(values, started, ports),
+        addresses,
         ports,
         RaftConfig.of(values),
         GossipConfig.of(values),
         JoinConfig.of(values, started),
         LimitConfig.of(values),
         HttpConfig.of(values),
+        ProxyProtocolConfig.of(values, addresses.https()),
         DnsConfig.of(values, current, node.datacenter()),
         UiConfig.of(values),
         QueryConfig.of(values),

@@ -25,6 +25,7 @@ final class PortCollisions {
     addresses.dns().forEach(address -> all.add("ports.dns", address));
     addresses.http().forEach(address -> all.add("ports.http", address));
     addresses.https().forEach(address -> all.add("ports.https", address));
+    config.proxyProtocol().addresses().forEach(address -> all.add("proxy_protocol.port", address));
     all.add("ports.serf_lan", addresses.serfLan(), ports.serfLan());
     if (config.role().server()) {
       all.add("ports.serf_wan", addresses.serfWan(), ports.serfWan());

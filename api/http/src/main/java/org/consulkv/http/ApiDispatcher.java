@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 import java.util.Optional;
 import org.consulkv.http.keyvalue.kv.KeyValidation;
+import org.consulkv.http.listener.ClientAddress;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.RequestHandler;
@@ -76,7 +77,7 @@ public final class ApiDispatcher implements RequestHandlers {
     Optional<String> refusal = browsers.refusal(head, channel);
     return refusal.isPresent()
         ? answer(Response.text(403, refusal.get()).errorKind(ErrorKind.BLOCKED).outsideRoutes())
-        : open(head, channel.remoteAddress(), channel.eventLoop());
+        : open(head, ClientAddress.of(channel), channel.eventLoop());
   }
 
   @Override

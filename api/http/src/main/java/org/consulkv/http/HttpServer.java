@@ -4,6 +4,7 @@ import static org.consulkv.http.discovery.catalog.CatalogParameters.addresses;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -105,10 +106,15 @@ public final class HttpServer implements AutoCloseable {
 
   private final AuditLog audit;
   private final Optional<KeyManager> autoCertificate;
+  private final TrustedBalancers balancers;
 
-  private HttpServer(HttpListener listener, AuditLog audit, Optional<KeyManager> autoCertificate) {
+  private HttpServer(
+      HttpListener listener,
+      AuditLog audit,
+      Optional<KeyManager> autoCertificate,
+      TrustedBalancers balancers) {
     this.listener = listener;
-
+    this.balancers = balancers;
     this.audit = audit;
     this.autoCertificate = autoCertificate;
   }
@@ -150,11 +156,19 @@ public final class HttpServer implements AutoCloseable {
       ApiDispatcher api = api(agent, audit);
       HttpListener listener = HttpListener.start(listening, api, tls);
       rollback.add(listener::close);
+      var balancers =
+          new TrustedBalancers(
+              InetAddress::getAllByName, agent.router().timers(), agent.resources().blocking());
+      rollback.add(balancers::close);
+      balancers.configure(config.proxyProtocol());
+      for (ListenAddress address : config.proxyProtocol().addresses()) {
+        listener.listenForBalancers(address, balancers::contains);
+      }
       serveCalls(agent, api, listener::loop, audit);
       var congestion = new Congestion(agent.clock(), agent.resources().expiry());
       agent.admission().duringOverload(lasts -> listener.observeOverload(lasts, congestion));
       rollback.commit();
-      return new HttpServer(listener, audit, agent.autoCertificate());
+      return new HttpServer(listener, audit, agent.autoCertificate(), balancers);
     }
   }
 
@@ -193,7 +207,8 @@ public final class HttpServer implements AutoCloseable {
 
   /// Reads the certificates of HTTPS again.
   ///
-  /// @return applies the certificates and the limit of connections per client to new connections
+  /// @return applies the certificates, the balancers and the limit of connections per client to new
+  ///   connections
   /// @throws org.consulkv.environment.AgentException if the certificates cannot be used
   public Runnable prepare(AgentConfig config) {
     Optional<ListenerTls> certificates =
@@ -202,6 +217,7 @@ public final class HttpServer implements AutoCloseable {
             : Optional.of(Certificates.of(config, autoCertificate));
     return () -> {
       listener.connectionsPerClient(config.limits().httpMaxConnsPerClient());
+      balancers.configure(config.proxyProtocol());
       certificates.ifPresent(listener::certificates);
     };
   }
@@ -436,6 +452,7 @@ public final class HttpServer implements AutoCloseable {
   /// for other requests in progress.
   public void stop(Duration maxWait) {
     listener.stop(maxWait);
+    balancers.close();
     audit.close();
   }
 
@@ -443,6 +460,7 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     listener.close();
+    balancers.close();
     audit.close();
   }
 

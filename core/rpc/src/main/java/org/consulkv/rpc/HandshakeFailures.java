@@ -54,6 +54,11 @@ public final class HandshakeFailures {
     log(FAILED, peer, reason, true);
   }
 
+  /// Logs that a connection was closed before its handshake.
+  public void logRefusal(String message, @Nullable SocketAddress peer, String reason) {
+    log(message, peer, reason, true);
+  }
+
   /// Logs that a [CertificateGuard] closes a connection.
   void logDistrust(@Nullable SocketAddress peer, CertificateException cause) {
     log("closing TLS connection: the certificate is no longer trusted", peer, reason(cause), true);

@@ -20,20 +20,25 @@ import org.consulkv.process.ShellWords;
 ///
 /// @param servers no configuration is written without any
 /// @param balancer the name or IP address of the load balancer; empty if there is none
-record ClusterLayout(List<InetAddress> servers, String balancer) {
+/// @param sources the networks from which the balancer connects; empty for its own address
+record ClusterLayout(List<InetAddress> servers, String balancer, List<String> sources) {
   private static final int HTTPS_PORT = 8501;
+
+  /// Consul has 8502 and 8503 for gRPC.
+  private static final int PROXY_PORT = 8504;
 
   /// Labels of which the last starts with a letter, so that a mistyped IP address is not a name.
   private static final String DNS_NAME = "([\\w-]{1,63}\\.){0,20}[a-zA-Z][\\w-]{0,62}";
 
   ClusterLayout {
     servers = List.copyOf(servers);
+    sources = List.copyOf(sources);
   }
 
-  /// Reads the values of `-server` and `-load-balancer`.
+  /// Reads the values of `-server`, `-load-balancer` and `-load-balancer-source`.
   ///
   /// @throws CommandError if the cluster could not work with them
-  static ClusterLayout parse(List<String> serverValues, String balancer) {
+  static ClusterLayout parse(List<String> serverValues, String balancer, List<String> sources) {
     List<InetAddress> servers = new ArrayList<>();
     for (String value : serverValues) {
       InetAddress address =
@@ -57,8 +62,12 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
       }
       servers.add(address);
     }
+    sources.forEach(ClusterLayout::requireNetwork);
     if (balancer.isEmpty()) {
-      return new ClusterLayout(servers, "");
+      if (!sources.isEmpty()) {
+        throw new CommandError("-load-balancer-source needs -load-balancer");
+      }
+      return new ClusterLayout(servers, "", List.of());
     }
     Optional<InetAddress> address = literal(balancer);
     if (servers.isEmpty()) {
@@ -71,8 +80,27 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
       throw new CommandError(
           "The load balancer cannot have the address of a server: both listen on port "
               + HTTPS_PORT);
+    } else if (sources.isEmpty()
+        && address
+            .filter(it -> !servers.stream().allMatch(it.getClass()::isInstance))
+            .isPresent()) {
+      throw new CommandError(
+          "The load balancer cannot reach every server from its address: they mix IPv4 and IPv6",
+          List.of("Give the addresses from which it connects with -load-balancer-source."));
     }
-    return new ClusterLayout(servers, address.map(AddressFormat::ip).orElse(balancer));
+    return new ClusterLayout(servers, address.map(AddressFormat::ip).orElse(balancer), sources);
+  }
+
+  private static void requireNetwork(String text) {
+    String[] parts = text.split("/", 2);
+    int bits = literal(parts[0]).map(it -> it.getAddress().length * Byte.SIZE).orElse(0);
+    if (bits == 0
+        || (parts.length == 2
+            && !(parts[1].matches("[1-9]\\d{0,2}") && Integer.parseInt(parts[1]) <= bits))) {
+      throw new CommandError(
+          "Invalid -load-balancer-source " + Quoting.go(text),
+          List.of("Give an IP address, or a network of only balancers, such as 10.0.0.16/28."));
+    }
   }
 
   /// Refuses the short forms of IPv4, such as `10.0.1`, which are more likely to be typing errors.
@@ -151,12 +179,18 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
         agentless { enabled = true }
         addresses { https = "%s" } # port 8501; plain HTTP stays on 127.0.0.1
         ports { dns = -1 } # to serve DNS, remove this, set addresses.dns, and give it a token
-        limits { http_max_conns_per_client = 5000 } # all callers share the balancer's address
+        limits { http_max_conns_per_client = 5000 } # callers behind NAT share an address
         %s = [%s]
+
+        # The port on which the balancer names each caller, and the addresses from which it connects.
+        proxy_protocol { port = %s, balancers = [%s] }
         """,
         usesIpv6() ? "::" : "0.0.0.0",
         literal(balancer).isPresent() ? "secure_ip_san" : "secure_dns_san",
-        Quoting.hcl(balancer));
+        Quoting.hcl(balancer),
+        PROXY_PORT,
+        (sources.isEmpty() ? List.of(balancer) : sources)
+            .stream().map(Quoting::hcl).collect(Collectors.joining(", ")));
   }
 
   private String client() {
@@ -180,8 +214,15 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
 
   private String haproxy() {
     StringBuilder backends = new StringBuilder();
+    if (sources.isEmpty() && literal(balancer).isPresent()) {
+      // The machine may have further addresses, which the servers would refuse.
+      backends
+          .append("  source ")
+          .append(balancer.contains(":") ? "[" + balancer + "]" : balancer)
+          .append('\n');
+    }
     for (int i = 0; i < servers.size(); i++) {
-      String address = AddressFormat.hostPort(AddressFormat.ip(servers.get(i)), HTTPS_PORT);
+      String address = AddressFormat.hostPort(AddressFormat.ip(servers.get(i)), PROXY_PORT);
       backends.append("  server server-").append(i + 1).append(' ').append(address).append('\n');
     }
     return String.format(
@@ -204,7 +245,8 @@ record ClusterLayout(List<InetAddress> servers, String balancer) {
           timeout server 11m
           option redispatch 1
           option httpchk GET /v1/agent/ready
-          default-server check check-ssl ca-file /etc/haproxy/ca.pem
+          # The servers admit only the addresses in their proxy_protocol.balancers.
+          default-server send-proxy-v2 check check-send-proxy check-ssl ca-file /etc/haproxy/ca.pem
         %s\
         """,
         usesIpv6() ? ":::" + HTTPS_PORT + " v4v6" : ":" + HTTPS_PORT,

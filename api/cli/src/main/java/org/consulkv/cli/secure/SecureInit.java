@@ -24,6 +24,9 @@ public final class SecureInit extends Command {
   private final Flag balancer =
       flags.string(
           "load-balancer", "HOST", "Name or address of a load balancer in front of the servers");
+  private final Flag sources =
+      flags.list(
+          "load-balancer-source", "CIDR", "Where the balancer connects from, if not from HOST");
   private final Flag datacenter =
       flags.string("datacenter", "NAME", "Name of the new datacenter; dc1 if omitted");
 
@@ -43,6 +46,7 @@ public final class SecureInit extends Command {
         servers, with hourly snapshots, and that of all client agents.
         With -load-balancer, the servers accept HTTPS from the network, and services
         without client agents. It then adds haproxy.cfg, and cli.env for your shell.
+        The balancer passes on the addresses of its callers, on port 8504 of the servers.
         Creates DIRECTORY if it is missing, and fails if it has one of these files.
         Needs no agent. Run it once for a cluster.
         """,
@@ -56,7 +60,7 @@ public final class SecureInit extends Command {
       return terminal.fail("Expected one argument: the directory for the secrets");
     }
     Path directory = Path.of(arguments.getFirst());
-    ClusterLayout layout = ClusterLayout.parse(server.all(), balancer.text());
+    ClusterLayout layout = ClusterLayout.parse(server.all(), balancer.text(), sources.all());
     Map<String, String> files = layout.files(directory, Ascii.lower(datacenter.text()));
     try {
       for (String name : files.keySet()) {

@@ -18,16 +18,16 @@ final class ChannelFailures {
     if (cause.getCause() instanceof NotSslRecordException) {
       // The exception's message contains the request, with its token.
       LOG.atDebug()
-          .addKeyValue("address", channel.remoteAddress())
+          .addKeyValue("address", ClientAddress.of(channel))
           .log("HTTPS connection failed: not TLS");
     } else if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
       LOG.atDebug()
-          .addKeyValue("address", channel.remoteAddress())
+          .addKeyValue("address", ClientAddress.of(channel))
           .setCause(cause)
           .log("HTTP connection failed");
     } else {
       LOG.atError()
-          .addKeyValue("address", channel.remoteAddress())
+          .addKeyValue("address", ClientAddress.of(channel))
           .setCause(cause)
           .log("closing HTTP connection after an unexpected error");
       ChannelWrites.close(channel);
@@ -40,7 +40,7 @@ final class ChannelFailures {
   static void logViolation(Channel channel, Object errorCode) {
     // The exception's message can contain a header, with its token.
     LOG.atDebug()
-        .addKeyValue("address", channel.remoteAddress())
+        .addKeyValue("address", ClientAddress.of(channel))
         .addKeyValue("code", errorCode)
         .log("HTTP/2 stream or connection failed");
   }

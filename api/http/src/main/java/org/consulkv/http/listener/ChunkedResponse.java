@@ -70,13 +70,13 @@ final class ChunkedResponse implements ResponseStream {
       end();
     } catch (IOException e) {
       LOG.atDebug()
-          .addKeyValue("address", channel.remoteAddress())
+          .addKeyValue("address", ClientAddress.of(channel))
           .setCause(e)
           .log("HTTP response was not sent completely");
       abort();
     } catch (RuntimeException | OutOfMemoryError e) {
       LOG.atError()
-          .addKeyValue("address", channel.remoteAddress())
+          .addKeyValue("address", ClientAddress.of(channel))
           .setCause(e)
           .log("failed to write HTTP response");
       abort();

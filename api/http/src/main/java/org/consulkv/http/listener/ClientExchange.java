@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
+import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -107,13 +108,18 @@ final class ClientExchange implements Exchange {
   }
 
   @Override
+  public @Nullable InetAddress balancer() {
+    return ClientAddress.balancerOf(connection.channel());
+  }
+
+  @Override
   public SocketAddress accepted() {
     return connection.channel().localAddress();
   }
 
   @Override
   public SocketAddress client() {
-    return connection.channel().remoteAddress();
+    return ClientAddress.of(connection.channel());
   }
 
   /// Formats the address once for each connection.

@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -28,6 +29,11 @@ public interface Exchange {
 
   /// The address of the client that sent the request.
   SocketAddress client();
+
+  /// The load balancer that has named the [#client] with the PROXY protocol; null if none has.
+  default @Nullable InetAddress balancer() {
+    return null;
+  }
 
   /// The address on which this agent has accepted the client's connection; null if it has none.
   default @Nullable SocketAddress accepted() {

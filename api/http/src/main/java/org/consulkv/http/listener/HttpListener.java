@@ -35,6 +35,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.api.HttpConfig;
 import org.consulkv.limits.connections.ConnectionsByAddress;
@@ -137,16 +138,25 @@ public final class HttpListener implements AutoCloseable {
     listener.tls = tls;
     try {
       for (ListenAddress address : config.addresses()) {
-        listener.bind(address, false);
+        listener.bind(address, false, null);
       }
       for (ListenAddress address : config.tlsAddresses()) {
-        listener.bind(address, true);
+        listener.bind(address, true, null);
       }
       return listener;
     } catch (IOException | RuntimeException | Error e) {
       listener.close();
       throw e;
     }
+  }
+
+  /// Also listens with TLS on an address that requires a [ProxyHeader]. Call it before other
+  /// threads know the listener.
+  ///
+  /// @throws IOException if the address cannot be bound
+  public void listenForBalancers(ListenAddress address, Predicate<InetAddress> isBalancer)
+      throws IOException {
+    bind(address, true, isBalancer);
   }
 
   /// The addresses that it listens on, with the actual port where 0 was given.
@@ -207,13 +217,21 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
-  private void bind(ListenAddress address, boolean secure) throws IOException {
+  /// @param isBalancer null unless connections must start with a [ProxyHeader]
+  private void bind(
+      ListenAddress address, boolean secure, @Nullable Predicate<InetAddress> isBalancer)
+      throws IOException {
     switch (address) {
       case ListenAddress.Tcp(String host, int port) ->
-          bind(address, transport.listening(), new InetSocketAddress(host, port), secure);
+          bind(
+              address,
+              transport.listening(),
+              new InetSocketAddress(host, port),
+              secure,
+              isBalancer);
       case ListenAddress.Unix(var path) -> {
         UnixSockets.prepare(path);
-        bind(address, transport.unixListening(), transport.unixAddress(path), secure);
+        bind(address, transport.unixListening(), transport.unixAddress(path), secure, isBalancer);
         socketFiles.add(path);
         UnixSockets.own(path, config.unixSockets());
       }
@@ -224,7 +242,8 @@ public final class HttpListener implements AutoCloseable {
       ListenAddress listenAddress,
       Class<? extends ServerChannel> type,
       SocketAddress address,
-      boolean secure)
+      boolean secure,
+      @Nullable Predicate<InetAddress> isBalancer)
       throws IOException {
     boolean tcp = listenAddress instanceof ListenAddress.Tcp;
     boolean paces = secure && tcp && transport == SocketTransport.EPOLL;
@@ -237,7 +256,7 @@ public final class HttpListener implements AutoCloseable {
             .option(ChannelOption.RECVBUF_ALLOCATOR, SocketTransport.accepting(HttpLimits.ACCEPTS))
             .handler(limiter)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childHandler(new ConnectionInitializer(secure, limiter));
+            .childHandler(new ConnectionInitializer(secure, limiter, isBalancer));
     if (tcp) {
       bootstrap
           .option(ChannelOption.SO_REUSEADDR, true)
@@ -261,8 +280,11 @@ public final class HttpListener implements AutoCloseable {
   private final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final boolean secure;
     private final AcceptLimiter limiter;
+    private final @Nullable Predicate<InetAddress> isBalancer;
 
-    ConnectionInitializer(boolean secure, AcceptLimiter limiter) {
+    ConnectionInitializer(
+        boolean secure, AcceptLimiter limiter, @Nullable Predicate<InetAddress> isBalancer) {
+      this.isBalancer = isBalancer;
       this.secure = secure;
       this.limiter = limiter;
     }
@@ -273,7 +295,15 @@ public final class HttpListener implements AutoCloseable {
       if (evidence != null) {
         evidence.waited(SocketTransport.sinceLastData(channel));
       }
-      if (channel.remoteAddress() instanceof InetSocketAddress client
+      if (isBalancer == null) {
+        serve(channel);
+      } else {
+        ProxyHeader.require(channel, isBalancer, config.handshakeTimeout(), () -> serve(channel));
+      }
+    }
+
+    private void serve(Channel channel) {
+      if (ClientAddress.of(channel) instanceof InetSocketAddress client
           && !admit(channel, client.getAddress())) {
         return;
       }
@@ -295,7 +325,7 @@ public final class HttpListener implements AutoCloseable {
         }
         SslHandler handler = context.newHandler(channel.alloc());
         handler.setHandshakeTimeoutMillis(config.handshakeTimeout().toMillis());
-        SocketAddress peer = channel.remoteAddress();
+        SocketAddress peer = ClientAddress.of(channel);
         handler
             .handshakeFuture()
             .addListener(done -> {
@@ -358,7 +388,7 @@ public final class HttpListener implements AutoCloseable {
 
   /// As [Exchange#isShortOfConnections].
   boolean isCrowded(Channel connection) {
-    return connection.remoteAddress() instanceof InetSocketAddress client
+    return ClientAddress.of(connection) instanceof InetSocketAddress client
         && clients.isCrowded(client.getAddress());
   }
 
@@ -374,7 +404,7 @@ public final class HttpListener implements AutoCloseable {
         .input()
         .begin(() -> {
           LOG.atWarn()
-              .addKeyValue("address", channel.remoteAddress())
+              .addKeyValue("address", ClientAddress.of(channel))
               .log(
                   "closing HTTP connection: unfinished requests use too much memory, and this is"
                       + " the slowest");

@@ -58,7 +58,7 @@ final class LongHeads {
       OF_LOOP.set(heads);
     }
     String ip =
-        socket.remoteAddress() instanceof InetSocketAddress client
+        ClientAddress.of(socket) instanceof InetSocketAddress client
             ? AddressFormat.ip(client.getAddress())
             : "";
     heads.add(CallerId.ofAddress(ip), continues, step);

@@ -48,7 +48,7 @@ final class PlainHttpDetector extends ChannelInboundHandlerAdapter {
 
   /// Closing at once would reset the connection if a body is still arriving.
   private static void refuse(ChannelHandlerContext context) {
-    HandshakeFailures.HTTPS.log(context.channel().remoteAddress(), "the client sent plain HTTP");
+    HandshakeFailures.HTTPS.log(ClientAddress.of(context.channel()), "the client sent plain HTTP");
     var _ =
         context
             .writeAndFlush(Unpooled.copiedBuffer(RESPONSE, StandardCharsets.US_ASCII))

@@ -13,7 +13,7 @@ public interface RequestHandlers {
 
   /// Like the other method, for handlers that also depend on the listener of the connection.
   default RequestHandler openOn(Channel channel, HttpRequest head) {
-    return open(head, channel.remoteAddress());
+    return open(head, ClientAddress.of(channel));
   }
 
   /// Called if a client has given up while it waited for this agent to start its TLS handshake. It

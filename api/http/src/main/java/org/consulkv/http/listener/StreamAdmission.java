@@ -34,7 +34,7 @@ final class StreamAdmission {
   /// @param limitsClients whether `clients` has a limit
   StreamAdmission(
       Channel socket, ConnectionsByAddress clients, BooleanSupplier limitsClients, Account budget) {
-    client = socket.remoteAddress() instanceof InetSocketAddress it ? it.getAddress() : null;
+    client = ClientAddress.of(socket) instanceof InetSocketAddress it ? it.getAddress() : null;
     address = CallerId.ofAddress(client == null ? "" : client.getHostAddress());
     this.clients = clients;
     this.limitsClients = limitsClients;

@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.SocketAddress;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RequestTrace;
@@ -21,6 +22,11 @@ public abstract class Subrequest implements Exchange {
   @Override
   public RequestTrace trace() {
     return client.trace();
+  }
+
+  @Override
+  public @Nullable InetAddress balancer() {
+    return client.balancer();
   }
 
   @Override

@@ -88,7 +88,7 @@ final class UnsentOutput {
   /// A connection may carry the requests of several tokens.
   private CallerId address() {
     return CallerId.ofAddress(
-        channel.remoteAddress() instanceof InetSocketAddress remote
+        ClientAddress.of(channel) instanceof InetSocketAddress remote
             ? remote.getAddress().getHostAddress()
             : "");
   }
@@ -115,7 +115,7 @@ final class UnsentOutput {
 
   private void close() {
     LOG.atWarn()
-        .addKeyValue("address", channel.remoteAddress())
+        .addKeyValue("address", ClientAddress.of(channel))
         .log("closing HTTP connection: responses use too much memory, and this client has stalled");
     ChannelWrites.close(channel);
   }

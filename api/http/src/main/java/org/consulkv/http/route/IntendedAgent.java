@@ -57,7 +57,7 @@ public record IntendedAgent(
     // After status 421 the client connects again, until some agent acts.
     if (isUpgrading.getAsBoolean()
         && request.exchange().accepted() instanceof InetSocketAddress accepted
-        && !isDirect(DeclaredConnection.of(request), request.exchange().client(), accepted)) {
+        && !isDirect(DeclaredConnection.of(request), otherEnd(request), accepted)) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST,
           ErrorKind.UPGRADE_PENDING,
@@ -83,11 +83,16 @@ public record IntendedAgent(
     }
     SocketAddress accepted = request.exchange().accepted();
     boolean isSameSocket = intended.equals("unix") && !(accepted instanceof InetSocketAddress);
-    if (!isSameSocket
-        && !isDirect(DeclaredConnection.of(request), request.exchange().client(), accepted)) {
+    if (!isSameSocket && !isDirect(DeclaredConnection.of(request), otherEnd(request), accepted)) {
       throw misdirected(
           "this address belongs to a load balancer or a proxy, so it may lead to any agent");
     }
+  }
+
+  /// A balancer that names the client is still between the two, and is no NAT.
+  private static SocketAddress otherEnd(ApiRequest request) {
+    InetAddress balancer = request.exchange().balancer();
+    return balancer == null ? request.exchange().client() : new InetSocketAddress(balancer, 0);
   }
 
   boolean isDirect(

@@ -1,6 +1,7 @@
 package org.consulkv.http.stream;
 
 import io.netty.channel.EventLoop;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.collection.OrderedKey;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiErrors;
@@ -227,7 +229,8 @@ public final class Presences {
       this.wait = wait;
       this.check = check;
       this.subject = subject;
-      peer = request.clientIp();
+      InetAddress balancer = request.exchange().balancer();
+      peer = balancer == null ? request.clientIp() : AddressFormat.ip(balancer);
       loop = request.exchange().loop();
       format = EventStream.format(request).orElse(EventFormat.NDJSON);
     }

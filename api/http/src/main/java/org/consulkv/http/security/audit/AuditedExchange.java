@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -210,6 +211,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   @Override
   public RequestTrace trace() {
     return delegate.trace();
+  }
+
+  @Override
+  public @Nullable InetAddress balancer() {
+    return delegate.balancer();
   }
 
   @Override
