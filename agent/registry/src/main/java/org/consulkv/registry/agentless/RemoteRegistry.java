@@ -1,6 +1,8 @@
 package org.consulkv.registry.agentless;
 
 import java.util.List;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.operation.RemoteOperation;
 import org.consulkv.routing.operation.RemoteOperation.Trait;
 import org.consulkv.server.engine.permission.Access;
@@ -26,11 +28,13 @@ public final class RemoteRegistry {
     return List.of(
         RemoteOperation.action(AgentlessCalls.REGISTER)
             .accepting(MAX_REGISTRATION_BYTES, Permission.any(Resource.SERVICE, Access.WRITE))
+            .verifiedBy((call, peer) -> call.withCallerAddress(trusted(call.callerAddress(), peer)))
             .auditedAs(_ -> "register")
             .with(Trait.RETRYABLE)
             .shortResult(),
         RemoteOperation.action(AgentlessCalls.DEREGISTER)
             .accepting(MAX_REQUEST_BYTES)
+            .verifiedBy((call, peer) -> call.withCallerAddress(trusted(call.callerAddress(), peer)))
             .auditedAs(_ -> "deregister")
             .with(Trait.RETRYABLE)
             .shortResult(),
@@ -59,5 +63,11 @@ public final class RemoteRegistry {
             .accepting(MAX_REQUEST_BYTES)
             .internal()
             .with(Trait.TRUSTS_SERVERS));
+  }
+
+  /// The caller's address permits a probe. A client agent could claim any, so it is trusted only
+  /// with its own.
+  static String trusted(String callerAddress, RpcPeer peer) {
+    return peer.server() || AddressFormat.isSameIp(callerAddress, peer.ip()) ? callerAddress : "";
   }
 }

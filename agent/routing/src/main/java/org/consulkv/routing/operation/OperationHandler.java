@@ -112,7 +112,8 @@ public final class OperationHandler {
     CallAllowance allowance = CallAllowance.current();
     Supplier<CompletableFuture<Bytes>> start =
         () -> {
-          O operation = declared.method().decodeRequest(frame.operation());
+          O operation =
+              declared.verified.apply(declared.method().decodeRequest(frame.operation()), peer);
           return route
               .apply(new Call<>(declared, operation, frame.options(), origin, attempt))
               .thenCompose(reply -> {

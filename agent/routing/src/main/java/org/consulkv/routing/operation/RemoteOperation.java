@@ -38,6 +38,7 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   BiFunction<O, R, R> bound = (_, result) -> result;
   Function<O, String> auditName = operation -> operation.isQuery() ? READ : "write";
   PeerCheck<O> guard = (_, _, _) -> {};
+  BiFunction<O, RpcPeer, O> verified = (operation, _) -> operation;
   @Nullable Permission beforeDecoding;
 
   /// A deviation from the default treatment of a call.
@@ -147,6 +148,12 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
 
   public RemoteOperation<O, R> guardedBy(PeerCheck<O> check) {
     guard = check;
+    return this;
+  }
+
+  /// @param trusted returns a received operation without the claims that its sender may not make
+  public RemoteOperation<O, R> verifiedBy(BiFunction<O, RpcPeer, O> trusted) {
+    verified = trusted;
     return this;
   }
 

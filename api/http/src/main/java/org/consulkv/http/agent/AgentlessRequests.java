@@ -83,7 +83,10 @@ public final class AgentlessRequests {
     request.caller().require(toReplace.get());
     change(
         request,
-        age -> registration.asReceived(age, instanceAddress(request)),
+        age ->
+            registration
+                .asReceived(age, instanceAddress(request))
+                .withCallerAddress(verifiedAddress(request)),
         () -> {
           request.responder().markChanged();
           warnIfUnchecked(
@@ -159,8 +162,9 @@ public final class AgentlessRequests {
         "Invalid agentless registration: " + reason + "; choose another ID");
   }
 
-  /// The address of an instance that names none. Through a load balancer, only the client knows it.
-  /// If that has called a balancer on its own machine, the balancer's address is the right one.
+  /// The address of an instance that names none. Through a plain load balancer, only the client
+  /// knows it. If that has called a balancer on its own machine, the balancer's address is the
+  /// right one.
   private String instanceAddress(ApiRequest request) {
     var declared = DeclaredConnection.of(request);
     InetSocketAddress from = declared.from();
@@ -170,6 +174,15 @@ public final class AgentlessRequests {
       return callerAddress(request);
     }
     return reachable(AddressFormat.ip(from.getAddress()));
+  }
+
+  /// The caller's address without what it, or an agent that has relayed its request, has declared.
+  private String verifiedAddress(ApiRequest request) {
+    return request.origin().isPresent() ? "" : callerAddress(request);
+  }
+
+  private static boolean isProxied(ApiRequest request) {
+    return request.exchange().balancer() != null;
   }
 
   private String callerAddress(ApiRequest request) {
@@ -199,7 +212,12 @@ public final class AgentlessRequests {
             execute(
                 request,
                 new AgentlessOperations.Deregister(
-                    serviceId, checkId, registrant, arrival.delay(), instanceAddress(request)),
+                    serviceId,
+                    checkId,
+                    registrant,
+                    arrival.delay(),
+                    instanceAddress(request),
+                    verifiedAddress(request)),
                 request::ok));
   }
 
@@ -217,7 +235,11 @@ public final class AgentlessRequests {
     long registrant = RegistrantHeader.of(request).id();
     if (Presences.isRequestedBy(request)) {
       request.responder().markAgentless();
-      presences.open(request, new CheckTarget(id, registrant, instanceAddress(request)), "", beat);
+      presences.open(
+          request,
+          new CheckTarget(id, registrant, instanceAddress(request), isProxied(request)),
+          "",
+          beat);
     } else if (request.passes().arrival().isAbandoned()
         && registrant != 0
         && status != CheckStatus.CRITICAL) {
@@ -228,7 +250,8 @@ public final class AgentlessRequests {
       Beat sent = LeaderPresences.asReceived(request, beat);
       execute(
           request,
-          new AgentlessOperations.Heartbeat(id, "", sent, registrant, instanceAddress(request)),
+          new AgentlessOperations.Heartbeat(
+              id, "", sent, registrant, instanceAddress(request), isProxied(request)),
           request::ok);
     }
   }
@@ -244,7 +267,7 @@ public final class AgentlessRequests {
         : Quoting.head(output, Math.min(settings.outputMaxSize(), MAX_OUTPUT_BYTES));
   }
 
-  private record CheckTarget(String checkId, long registrant, String source)
+  private record CheckTarget(String checkId, long registrant, String source, boolean isProxied)
       implements LeaderPresences.Target {
     @Override
     public Read<String> id() {
@@ -258,7 +281,8 @@ public final class AgentlessRequests {
 
     @Override
     public Action<Void> heartbeat(String registration, Beat beat) {
-      return new AgentlessOperations.Heartbeat(checkId, registration, beat, registrant, source);
+      return new AgentlessOperations.Heartbeat(
+          checkId, registration, beat, registrant, source, isProxied);
     }
 
     @Override

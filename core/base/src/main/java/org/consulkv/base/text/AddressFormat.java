@@ -53,6 +53,20 @@ public final class AddressFormat {
     return end - start;
   }
 
+  /// Whether both texts are IP addresses, and the same one. Names are not resolved. Those of IPv4
+  /// must be spelled alike, because parsers disagree about forms such as `010.1`.
+  public static boolean isSameIp(String first, String second) {
+    if (first.isEmpty() || second.isEmpty()) {
+      return false;
+    }
+    try {
+      return InetAddress.ofLiteral(first).equals(InetAddress.ofLiteral(second))
+          && (first.equals(second) || (first.contains(":") && second.contains(":")));
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
   /// Returns `10.0.0.1:8300` or `[::1]:8300`. The host name of an unresolved address is kept.
   public static String hostPort(InetSocketAddress address) {
     String host = address.isUnresolved() ? address.getHostString() : ip(address.getAddress());

@@ -23,7 +23,7 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// Only known rivals are refused, because an operator or a rotated token must still be able to
 /// change the instance. A request that may be from a holder is accepted: hosts can share a token,
-/// and a load balancer gives them all its own addresses.
+/// and a load balancer without the PROXY protocol gives them all its own addresses.
 ///
 /// @param holders the latest hosts that have registered the instance at its current address
 /// @param rivals the latest hosts that were refused or replaced; none of them is a holder
@@ -52,7 +52,8 @@ public record Claim(String serviceId, List<Host> holders, List<Host> rivals, lon
   /// The evidence that a request is from a rival.
   public enum Rivalry {
     NONE,
-    /// Only the source address differs, which may be a further one of a load balancer.
+    /// Only the source address differs, which may be a further one of a load balancer that does not
+    /// name its callers.
     LIKELY,
     CERTAIN
   }
@@ -106,6 +107,17 @@ public record Claim(String serviceId, List<Host> holders, List<Host> rivals, lon
       }
     }
     return found;
+  }
+
+  /// Whether a request comes from another machine than those that have registered the instance.
+  ///
+  /// @param isProxied whether a load balancer has named its source. Unless the instance was
+  ///   registered from its own address, that and a holder's token are needed to tell
+  public boolean isFromElsewhere(Host sender, boolean isProxied) {
+    return !sender.source.isEmpty()
+        && holders.stream().noneMatch(it -> it.source.equals(sender.source))
+        && holders.stream()
+            .anyMatch(it -> it.direct || (isProxied && it.accessor.equals(sender.accessor)));
   }
 
   /// Records a registration that was accepted.

@@ -16,7 +16,6 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.operation.RetryableAction;
@@ -166,9 +165,24 @@ public final class AgentlessOperations {
   /// @param age how long the request has waited in an agent. If a registration was sent in that
   ///   time, it succeeds without a change, as if it had come first
   /// @param source the IP address from which the request came; empty if that is unknown
+  /// @param callerAddress as in [AgentlessRegistration]
   public record Deregister(
-      String serviceId, String checkId, long registrant, Duration age, String source)
+      String serviceId,
+      String checkId,
+      long registrant,
+      Duration age,
+      String source,
+      String callerAddress)
       implements RetryableAction.WithoutResult {
+
+    public Deregister(
+        String serviceId, String checkId, long registrant, Duration age, String source) {
+      this(serviceId, checkId, registrant, age, source, "");
+    }
+
+    public Deregister withCallerAddress(String address) {
+      return new Deregister(serviceId, checkId, registrant, age, source, address);
+    }
 
     @Override
     public List<WriteSubject> subjects() {
@@ -223,7 +237,7 @@ public final class AgentlessOperations {
       if (serviceId.isEmpty()) {
         return removeCheck(owner, sender, context);
       }
-      InstanceHolders.requireAgentless(context.snapshot(), serviceId, registrant, sender, false);
+      InstanceHolders.requireAgentless(context.snapshot(), serviceId, registrant, sender);
       var command = new AgentlessCommand.Deregister(serviceId, owner, registrant, sender);
       return remove(Subject.instance(serviceId), command, context);
     }
@@ -242,10 +256,10 @@ public final class AgentlessOperations {
               .first(CatalogTables.CHECK_ID, AgentlessNode.scoped(checkId), WatchSet.NONE)
               .orElseThrow()
               .serviceId();
-      InstanceHolders.requireAgentless(state, id, registrant, sender, false);
+      InstanceHolders.requireAgentless(state, id, registrant, sender);
 
       Service instance = service(state, id).orElseThrow();
-      boolean mayProbe = context.caller().has(ProbePermissions.FROM_SERVERS);
+      boolean mayProbe = ImplicitChecks.mayProbe(context.caller(), callerAddress, instance);
       var command = new CatalogCommand.Deregister(AgentlessNode.NAME, "", checkId, owner);
       return remove(Subject.check(checkId), command, context)
           .thenCompose(_ -> context.capability(ImplicitChecks.class).settle(instance, mayProbe));
@@ -316,9 +330,20 @@ public final class AgentlessOperations {
   /// @param registration the [TtlRegistration] that the check must have; empty for any
   /// @param registrant the process that must hold the instance; 0 for any
   /// @param source the IP address from which the request came; empty if that is unknown
+  /// @param isProxied whether it came through a load balancer that has named its caller
   public record Heartbeat(
-      String checkId, String registration, Beat beat, long registrant, String source)
+      String checkId,
+      String registration,
+      Beat beat,
+      long registrant,
+      String source,
+      boolean isProxied)
       implements Action<Void> {
+
+    public Heartbeat(
+        String checkId, String registration, Beat beat, long registrant, String source) {
+      this(checkId, registration, beat, registrant, source, false);
+    }
 
     @Override
     public boolean isEssential(Context context) {
@@ -372,13 +397,15 @@ public final class AgentlessOperations {
     }
 
     private void requireHolder(AgentlessCheck row, Context context) {
-      if (!row.holder().is(registrant)) {
-        InstanceHolders.requireAgentless(
-            context.snapshot(),
-            row.definition().serviceId(),
-            registrant,
-            InstanceHolders.sender(context, source),
-            !beat.status().equals(Check.CRITICAL));
+      if (row.holder().is(registrant)) {
+        return;
+      }
+      Snapshot state = context.snapshot();
+      Claim.Host sender = InstanceHolders.sender(context, source);
+      if (beat.status().equals(Check.CRITICAL)) {
+        InstanceHolders.requireAgentless(state, row.definition().serviceId(), registrant, sender);
+      } else {
+        InstanceHolders.requireToKeepAlive(state, row, registrant, sender, isProxied);
       }
     }
 

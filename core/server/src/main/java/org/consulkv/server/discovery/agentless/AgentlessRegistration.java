@@ -52,13 +52,16 @@ import org.consulkv.state.radix.WatchSet;
 /// @param replacesChecks whether to remove the other checks of the instance
 /// @param age how long the request has waited in an agent; see [RecentRegistrations]
 /// @param source the IP address from which the request came; empty if that is unknown
+/// @param callerAddress the caller's IP address as an agent has seen it, and never as the caller
+///   has declared it; empty if that is unknown. See [ImplicitChecks#mayProbe]
 public record AgentlessRegistration(
     Optional<Service> service,
     List<Definition> checks,
     boolean replacesChecks,
     Registrant registrant,
     Duration age,
-    String source)
+    String source,
+    String callerAddress)
     implements RetryableAction.WithoutResult {
   /// The longest JSON of a definition.
   public static final int MAX_DEFINITION_BYTES = 8192;
@@ -78,12 +81,18 @@ public record AgentlessRegistration(
       boolean replacesChecks,
       Registrant registrant,
       Duration age) {
-    this(service, checks, replacesChecks, registrant, age, "");
+    this(service, checks, replacesChecks, registrant, age, "", "");
   }
 
   /// Adds what only the agent that has received the request knows.
   public AgentlessRegistration asReceived(Duration waited, String from) {
-    return new AgentlessRegistration(service, checks, replacesChecks, registrant, waited, from);
+    return new AgentlessRegistration(
+        service, checks, replacesChecks, registrant, waited, from, callerAddress);
+  }
+
+  public AgentlessRegistration withCallerAddress(String address) {
+    return new AgentlessRegistration(
+        service, checks, replacesChecks, registrant, age, source, address);
   }
 
   /// The id of the instance that it concerns.
@@ -191,7 +200,9 @@ public record AgentlessRegistration(
             context
                 .capability(ImplicitChecks.class)
                 .settle(
-                    it, service.isPresent() && context.caller().has(ProbePermissions.FROM_SERVERS)))
+                    it,
+                    service.isPresent()
+                        && ImplicitChecks.mayProbe(context.caller(), callerAddress, it)))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
@@ -225,7 +236,7 @@ public record AgentlessRegistration(
                     state,
                     written,
                     replacesChecks,
-                    context.caller().has(ProbePermissions.FROM_SERVERS))
+                    ImplicitChecks.mayProbe(context.caller(), callerAddress, written))
             : checks;
     // An implicit probe has been admitted already, and must not fail the registration.
     long probeLimit =
@@ -256,7 +267,7 @@ public record AgentlessRegistration(
   private void requireOwnId(Snapshot state, Context context) {
     if (service.isEmpty()) {
       InstanceHolders.requireAgentless(
-          state, serviceId(), registrant.id(), InstanceHolders.sender(context, source), false);
+          state, serviceId(), registrant.id(), InstanceHolders.sender(context, source));
     } else if (state.version() < StateVersion.AGENTLESS_CLAIMS) {
       Claim.obstacle(state, service.get(), registrant)
           .ifPresent(first -> {

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Timers;
@@ -21,6 +22,7 @@ import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Command;
 import org.consulkv.state.Index;
@@ -47,7 +49,7 @@ import org.slf4j.LoggerFactory;
 /// causes: a state of release 2.2, a restore, a removal through the catalog, or an election between
 /// the two steps.
 ///
-/// A probe needs the permission of the caller that causes it. The pass has no caller, so it adds a
+/// A probe needs a caller that [may cause it][#mayProbe]. The pass has no caller, so it adds a
 /// probe only if anybody may. A probe that was permitted stays while its target is the same.
 ///
 /// A correction is decided on a snapshot, and other commands may overtake it. So the state is
@@ -104,6 +106,15 @@ public final class ImplicitChecks {
 
   public void stop() {
     task.stop();
+  }
+
+  /// Whether a caller may have the servers connect to an instance. That reveals whether a port is
+  /// open, so it needs a permission, except on the caller's own machine.
+  ///
+  /// @param callerAddress empty if it is unknown
+  static boolean mayProbe(Caller caller, String callerAddress, Service instance) {
+    return AddressFormat.isSameIp(callerAddress, instance.address())
+        || caller.has(ProbePermissions.FROM_SERVERS);
   }
 
   /// Returns the checks to register with an instance whose registration defines none.

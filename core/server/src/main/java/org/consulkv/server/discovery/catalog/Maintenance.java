@@ -201,7 +201,7 @@ public final class Maintenance {
                               + Quoting.go(serviceId)));
       if (service != null && AgentlessNode.is(state, node)) {
         InstanceHolders.requireAgentless(
-            state, serviceId, registrant, InstanceHolders.sender(context, source), false);
+            state, serviceId, registrant, InstanceHolders.sender(context, source));
       }
 
       Check check = check(row.name(), service, reason);

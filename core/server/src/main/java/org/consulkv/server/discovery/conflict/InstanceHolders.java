@@ -1,14 +1,18 @@
 package org.consulkv.server.discovery.conflict;
 
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessCheck;
+import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.agentless.CheckFailure;
 import org.consulkv.state.agentless.Claim;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.InstanceHolder;
+import org.consulkv.state.radix.WatchSet;
 
 /// The errors for a process that is not the [InstanceHolder], for local and agentless instances.
 public final class InstanceHolders {
@@ -28,32 +32,75 @@ public final class InstanceHolders {
   }
 
   /// Refuses a change of an agentless instance by another process or host than its own.
-  ///
-  /// @param keepsAlive whether it is a heartbeat that is not critical. That is refused only on
-  ///   certain evidence, because a mistake would take a living instance out of discovery
-  /// @throws ApiException of the kind `NOT_FOUND` if the sender could register the ID now
   public static void requireAgentless(
-      StateView state, String serviceId, long registrant, Claim.Host sender, boolean keepsAlive) {
-    if (registrant != 0) {
-      InstanceHolder holder = AgentlessCheck.holderOf(state, serviceId);
-      require(holder, registrant, serviceId);
-      if (holder.is(registrant)) {
-        return;
-      }
+      StateView state, String serviceId, long registrant, Claim.Host sender) {
+    if (!isHolder(state, serviceId, registrant)
+        && Claim.of(state, serviceId).rivalryOf(sender) != Claim.Rivalry.NONE) {
+      throw ofAnotherHost(serviceId);
     }
+  }
 
-    Claim.Rivalry rivalry = Claim.of(state, serviceId).rivalryOf(sender);
-    if (rivalry == Claim.Rivalry.NONE || (keepsAlive && rivalry == Claim.Rivalry.LIKELY)) {
+  /// As [#requireAgentless], for a heartbeat that is not critical. That is refused only on certain
+  /// evidence, because a mistake would take a living instance out of discovery.
+  ///
+  /// A restore brings back the address that an instance had in the snapshot. If it has moved since,
+  /// it sends only heartbeats, and is no known rival. So until a restored check is registered
+  /// again, it takes no heartbeats from other machines.
+  ///
+  /// @param isProxied whether a load balancer has named the sender's address
+  /// @throws ApiException of the kind `NOT_FOUND` if the sender should register the ID now
+  public static void requireToKeepAlive(
+      StateView state,
+      AgentlessCheck check,
+      long registrant,
+      Claim.Host sender,
+      boolean isProxied) {
+    String serviceId = check.definition().serviceId();
+    if (isHolder(state, serviceId, registrant)) {
       return;
     }
 
-    String problem = "another host has the service ID " + Quoting.go(serviceId);
-    if (keepsAlive && hasFailed(state, serviceId)) {
-      throw new ApiException(ErrorKind.NOT_FOUND, problem + ", and has failed; register again");
+    Claim claim = Claim.of(state, serviceId);
+    Claim.Rivalry rivalry = claim.rivalryOf(sender);
+    if (rivalry == Claim.Rivalry.CERTAIN || (isProxied && rivalry == Claim.Rivalry.LIKELY)) {
+      throw hasFailed(state, serviceId)
+          ? new ApiException(
+              ErrorKind.NOT_FOUND, otherHost(serviceId) + ", and has failed; register again")
+          : ofAnotherHost(serviceId);
     }
-    throw new ApiException(
+    if (check.registeredIndex() < state.restoreIndex()
+        && claim.isFromElsewhere(sender, isProxied)
+        && !isAt(state, serviceId, sender.source())) {
+      throw new ApiException(
+          ErrorKind.NOT_FOUND, otherHost(serviceId) + " in the restored snapshot; register again");
+    }
+  }
+
+  /// @throws ApiException if the request names a process that may not change the instance
+  private static boolean isHolder(StateView state, String serviceId, long registrant) {
+    if (registrant == 0) {
+      return false;
+    }
+    InstanceHolder holder = AgentlessCheck.holderOf(state, serviceId);
+    require(holder, registrant, serviceId);
+    return holder.is(registrant);
+  }
+
+  private static boolean isAt(StateView state, String serviceId, String address) {
+    return state
+        .first(CatalogTables.SERVICE_ID, AgentlessNode.scoped(serviceId), WatchSet.NONE)
+        .filter(instance -> AddressFormat.isSameIp(instance.address(), address))
+        .isPresent();
+  }
+
+  private static String otherHost(String serviceId) {
+    return "another host has the service ID " + Quoting.go(serviceId);
+  }
+
+  private static ApiException ofAnotherHost(String serviceId) {
+    return new ApiException(
         ErrorKind.CONFLICT,
-        problem
+        otherHost(serviceId)
             + ", so nothing was changed; give each instance an ID of its own. To remove that host's"
             + " instance, use /v1/catalog/deregister");
   }

@@ -4,9 +4,14 @@ import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessOutcome;
@@ -14,6 +19,7 @@ import org.consulkv.state.agentless.Claim;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Registrant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Two hosts with one ID and one token, which only their source addresses tell apart.
 class ContestedIdTest {
@@ -31,7 +37,8 @@ class ContestedIdTest {
             false,
             Registrant.UNKNOWN,
             ZERO,
-            source));
+            source,
+            ""));
   }
 
   private CompletableFuture<?> send(String status, String source) {
@@ -69,6 +76,50 @@ class ContestedIdTest {
 
     assertThatThrownBy(send(Check.CRITICAL, "10.1.0.2")::join).hasMessageContaining(OTHER_HOST);
     assertThatThrownBy(deregister("10.1.0.2")::join).hasMessageContaining(OTHER_HOST);
+  }
+
+  private CompletableFuture<?> passThroughProxy(String source) {
+    return web.node.run(
+        new AgentlessOperations.Heartbeat("a", "", Beat.of(Check.PASSING, ""), 0, source, true));
+  }
+
+  private void saveAndRestore(Path spool) throws IOException {
+    var archive = new ByteArrayOutputStream();
+    web.node.server.capability(SnapshotOperations.class).save().writeTo(archive);
+    var saved = new ByteArrayInputStream(archive.toByteArray());
+    web.node.run(new SnapshotOperations.Restore(saved, spool, false)).join();
+  }
+
+  @Test
+  void aRivalThatABalancerNamesCannotKeepTheFirstPassing() {
+    refuseTheSecond("10.1.0.1", "10.1.0.2");
+
+    assertThatThrownBy(passThroughProxy("10.1.0.2")::join).hasMessageContaining(OTHER_HOST);
+    passThroughProxy("10.1.0.1").join();
+  }
+
+  @Test
+  void aRestoredInstanceTakesHeartbeatsFromElsewhereOnlyAfterARegistration(@TempDir Path spool)
+      throws IOException {
+    register(FIRST, FIRST).join();
+    send(Check.PASSING, SECOND).join();
+    saveAndRestore(spool);
+
+    assertThatThrownBy(send(Check.PASSING, SECOND)::join).hasMessageContaining("register again");
+    send(Check.PASSING, FIRST).join();
+    register(FIRST, FIRST).join();
+    send(Check.PASSING, SECOND).join();
+  }
+
+  @Test
+  void aRestoredInstanceKeepsItsHeartbeatsBehindAPlainBalancerAndFromItsOwnAddress(
+      @TempDir Path spool) throws IOException {
+    register(FIRST, "10.1.0.1").join();
+    saveAndRestore(spool);
+
+    send(Check.PASSING, "10.1.0.2").join();
+    passThroughProxy(FIRST).join();
+    assertThatThrownBy(passThroughProxy(SECOND)::join).hasMessageContaining("register again");
   }
 
   @Test
