@@ -29,6 +29,7 @@ final class RequiredLibraries {
           netty("handler", "handler.ssl.SslContext"),
           netty("codec-base", "handler.codec.ByteToMessageDecoder"),
           netty("codec-compression", "handler.codec.compression.ZlibWrapper"),
+          netty("codec-haproxy", "handler.codec.haproxy.HAProxyMessageDecoder"),
           netty("codec-http", "handler.codec.http.HttpRequestDecoder"),
           netty("codec-http2", "handler.codec.http2.Http2Connection"),
           netty("transport-classes-epoll", "channel.epoll.EpollIoHandler"),
