@@ -52,9 +52,10 @@ public final class AlertSetup extends AlertCommand {
         "consul alert setup -url=URL [options] [FILE]",
         "Writes the configuration, policy and token of a shared watch",
         """
-        The watch posts each failure of the activity log to the URL, once, while any of
-        its agents runs. Put FILE into the configuration directory of each server, and
-        run "consul reload" there. Without FILE, the configuration is printed.
+        The watch posts each failure of the activity log to the URL, at least once,
+        while any of its agents runs. Put FILE into the configuration directory of each
+        server, and run "consul reload" there. Without FILE, the configuration is
+        printed.
         With ACLs, the command needs acl:write. It writes the policy watch-NAME, and
         creates a token, which may read all nodes and services, and the names and
         statuses of all checked keys. It may read the values and outputs only of the

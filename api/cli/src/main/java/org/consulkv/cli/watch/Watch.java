@@ -116,8 +116,9 @@ public final class Watch extends ClientCommand {
         STATE is passing, warning, critical or any. A key can also be starting: it has
         not been probed yet. With -state, each key has the field State.
 
-        The type activity has no current data. PROGRAM gets each new row once and in
-        order, in lists of up to 100. Without PROGRAM and -url, each row is one line.
+        The type activity has no current data. PROGRAM gets each new row at least once
+        and in order, in lists of up to 100.
+        Without PROGRAM and -url, each row is one line.
         """,
         "consul watch -type=key -key=app/color ./apply-color.sh",
         "consul watch -type=keyprefix -prefix=app/ -changes",
