@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.checks.result.CheckStatus;
@@ -158,6 +159,43 @@ class RevokedRegistrationTokenTest {
       return JSON.readTree(text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The leader asks only after it has led for 30 s.
+  @Test
+  @Timeout(150)
+  void gossipReportsAFailureIfTheAgentsTokenIsDeletedToo() throws IOException {
+    JsonNode own = nodeToken("mute");
+    try (var mute = new TestAgent(clientSettings("mute", own));
+        var living = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress())) {
+      String probe = "'TCP':'127.0.0.1:%d','Interval':'1s'";
+      Instance alive = new Instance(mute, probe.formatted(living.getLocalPort()));
+      Instance dead;
+      int port;
+      try (var dying = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress())) {
+        port = dying.getLocalPort();
+        dead = new Instance(mute, probe.formatted(port));
+        List.of(own, alive.registration, dead.registration).forEach(this::delete);
+      }
+
+      Await.until(
+          Duration.ofMinutes(1),
+          () -> dead.check().path("Status").asText().equals("critical"),
+          () -> "a critical check");
+      assertThat(dead.check().path("Output").asText()).contains("in gossip", "consul doctor");
+      assertThat(read("health/service/" + alive.name + "?passing")).hasSize(1);
+      assertThat(read("agent/members").toString()).doesNotContain("ckv_fail");
+
+      try (var _ = new ServerSocket(port, 1000, InetAddress.getLoopbackAddress())) {
+        put(
+            server,
+            ROOT,
+            "acl/token",
+            "{'SecretID':'%s','NodeIdentities':[{'NodeName':'mute','Datacenter':'dc1'}]}"
+                .formatted(secret(own)));
+        dead.await(true);
+      }
     }
   }
 

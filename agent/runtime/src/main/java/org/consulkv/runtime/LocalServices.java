@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.schedule.CheckListener;
 import org.consulkv.config.AgentConfig;
@@ -32,6 +33,7 @@ import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
 import org.consulkv.registry.sync.AntiEntropy;
 import org.consulkv.registry.sync.CatalogEntryWatch;
+import org.consulkv.registry.sync.FailureAnnouncer;
 import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.registry.sync.ProxyDefaultsWatch;
 import org.consulkv.registry.sync.SyncIntervals;
@@ -62,6 +64,7 @@ final class LocalServices implements AutoCloseable {
   private final CatalogEntryWatch entryWatch;
   private final ProxyDefaultsWatch defaultsWatch;
   private final KeyCheckRunner keyChecks;
+  private final FailureAnnouncer announcer;
   private final ServerChecks serverChecks;
   private final FormerNames formerNames;
   private final PeriodicTask copyRemoval;
@@ -78,6 +81,7 @@ final class LocalServices implements AutoCloseable {
       CatalogEntryWatch entryWatch,
       ProxyDefaultsWatch defaultsWatch,
       KeyCheckRunner keyChecks,
+      FailureAnnouncer announcer,
       ServerChecks serverChecks,
       FormerNames formerNames,
       PeriodicTask copyRemoval,
@@ -92,6 +96,7 @@ final class LocalServices implements AutoCloseable {
     this.entryWatch = entryWatch;
     this.defaultsWatch = defaultsWatch;
     this.keyChecks = keyChecks;
+    this.announcer = announcer;
     this.serverChecks = serverChecks;
     this.formerNames = formerNames;
     this.copyRemoval = copyRemoval;
@@ -212,6 +217,19 @@ final class LocalServices implements AutoCloseable {
           }
         });
     afterStart(node, dependencies, virtual).execute(keyChecks::start);
+    var announcer =
+        new FailureAnnouncer(
+            () -> LongStream.concat(state.unwrittenFailures(), keyChecks.unwrittenFailures()),
+            cluster.failures()::announce,
+            () -> {
+              antiEntropy.syncAll();
+              keyChecks.resendResults();
+            },
+            dependencies.timers(),
+            dependencies.randomSource());
+    rollback.add(announcer::close);
+    cluster.failures().answerWith(announcer::answer);
+    afterStart(node, dependencies, virtual).execute(announcer::start);
     var serverChecks =
         new ServerChecks(client ->
             new KeyCheckRunner(
@@ -266,6 +284,7 @@ final class LocalServices implements AutoCloseable {
             antiEntropy::syncAll),
         defaultsWatch,
         keyChecks,
+        announcer,
         serverChecks,
         formerNames,
         copyRemoval,
@@ -367,6 +386,7 @@ final class LocalServices implements AutoCloseable {
     entryWatch.close();
     defaultsWatch.close();
     keyChecks.close();
+    announcer.close();
     serverChecks.close();
     formerNames.close();
     copyRemoval.close();

@@ -16,6 +16,7 @@ import org.consulkv.server.discovery.membership.AgentRestarts;
 import org.consulkv.server.discovery.membership.Reconciler;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.removal.Removals;
+import org.consulkv.server.discovery.unwritten.UnwrittenFailures;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.security.acl.AclResolver;
@@ -31,6 +32,7 @@ final class DiscoveryComponents {
   final Removals removals;
   final AbsentMembers members;
   final Reconciler reconciler;
+  final UnwrittenFailures unwrittenFailures;
   final CriticalInstanceReaper instanceReaper;
   final AgentlessLog agentlessLog;
 
@@ -69,6 +71,14 @@ final class DiscoveryComponents {
             config.datacenter(),
             context.observer());
 
+    unwrittenFailures =
+        new UnwrittenFailures(
+            context.pool().failures(),
+            engine.writes,
+            store::snapshot,
+            clock,
+            timers,
+            dependencies.resources().blocking());
     instanceReaper =
         new CriticalInstanceReaper(engine.writes, removals, store::snapshot, clock, timers);
     agentlessLog =

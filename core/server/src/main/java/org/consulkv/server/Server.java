@@ -125,6 +125,10 @@ public final class Server implements AutoCloseable {
         .add("ttl_monitor", checks.ttls::start, checks.ttls::stop)
         .add("server_probes", checks.probes::start, checks.probes::stop)
         .add("reconciler", discovery.reconciler::start, discovery.reconciler::stop)
+        .addTimed(
+            "unwritten_failures",
+            discovery.unwrittenFailures::start,
+            discovery.unwrittenFailures::stop)
         .add("autopilot_config", cluster.autopilotConfig::start, cluster.autopilotConfig::stop)
         .add("autopilot", cluster.autopilot::start, cluster.autopilot::stop);
   }

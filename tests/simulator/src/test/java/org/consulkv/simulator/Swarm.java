@@ -23,6 +23,7 @@ import org.consulkv.simulator.workload.Locks;
 import org.consulkv.simulator.workload.Registers;
 import org.consulkv.simulator.workload.Workload;
 import org.consulkv.simulator.workload.discovery.Discovery;
+import org.consulkv.simulator.workload.discovery.MuteAgent;
 import org.consulkv.simulator.workload.discovery.NodeChurn;
 import org.consulkv.simulator.workload.overload.Storm;
 import org.consulkv.simulator.workload.rollout.Rollouts;
@@ -44,6 +45,9 @@ record Swarm(
   /// The share of seeds with a rollout. It is alone, because it takes minutes of virtual time.
   private static final double ROLLOUTS = 0.1;
 
+  /// The share of seeds with an agent that cannot write. It is alone for the same reason.
+  private static final double MUTE_AGENTS = 0.05;
+
   static List<Workload> allWorkloads() {
     return List.of(
         new Registers(),
@@ -51,6 +55,7 @@ record Swarm(
         new Locks(),
         new Discovery(),
         new NodeChurn(),
+        new MuteAgent(),
         new Watches(),
         new ActivityWatches(),
         new SharedAlerts(),
@@ -99,16 +104,20 @@ record Swarm(
         cluster, workloads, random.some(faults), Duration.ofSeconds(random.between(20, 90)));
   }
 
-  /// Returns a storm, a rollout, or all the workloads that may run together.
+  /// Returns a storm, a mute agent, a rollout, or all the workloads that may run together.
   private static List<Workload> chooseKind(SimulationRandom random) {
     double draw = random.fraction();
     if (draw < STORMS) {
       return List.of(Storm.withFaults());
     }
+    if (draw < STORMS + MUTE_AGENTS) {
+      return List.of(new MuteAgent());
+    }
     return draw >= 1 - ROLLOUTS
         ? List.of(new Rollouts())
         : allWorkloads().stream()
-            .filter(it -> !(it instanceof Storm || it instanceof Rollouts))
+            .filter(
+                it -> !(it instanceof Storm || it instanceof Rollouts || it instanceof MuteAgent))
             .toList();
   }
 

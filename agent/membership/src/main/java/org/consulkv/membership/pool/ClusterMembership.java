@@ -453,7 +453,12 @@ public final class ClusterMembership implements AutoCloseable {
   /// Sets the listener for the payloads of queries with this name, which any member can forge. It
   /// runs on the gossip loop and must not block.
   public void onQuery(String query, Consumer<Bytes> listener) {
-    events.onQuery(query, listener);
+    events.onQuery(query, incoming -> listener.accept(incoming.payload()));
+  }
+
+  /// Carries the failures that agents cannot write to the leader.
+  public FailureChannel failures() {
+    return new FailureChannel(lan, events, mayBlock);
   }
 
   /// Pings the members of the LAN pool with this node name, and returns those that run.

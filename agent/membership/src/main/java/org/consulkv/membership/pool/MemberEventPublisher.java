@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.release.Release;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.gossip.serf.PoolEvent.IncomingQuery;
 import org.consulkv.membership.MemberEvent;
 import org.consulkv.membership.event.UserEvent;
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ final class MemberEventPublisher {
   private final List<Consumer<UserEvent>> eventListeners = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> nameLost = new CompletableFuture<>();
   private final List<Consumer<String>> unknownListeners = new CopyOnWriteArrayList<>();
-  private final Map<String, Consumer<Bytes>> queryListeners = new ConcurrentHashMap<>();
+  private final Map<String, Consumer<IncomingQuery>> queryListeners = new ConcurrentHashMap<>();
   private final List<Consumer<String>> leaderListeners = new CopyOnWriteArrayList<>();
   private final MemberEventLog log;
 
@@ -43,7 +43,7 @@ final class MemberEventPublisher {
     eventListeners.add(listener);
   }
 
-  void onQuery(String name, Consumer<Bytes> listener) {
+  void onQuery(String name, Consumer<IncomingQuery> listener) {
     queryListeners.put(name, listener);
   }
 
@@ -79,7 +79,7 @@ final class MemberEventPublisher {
       }
       change.ifPresent(one -> memberListeners.forEach(listener -> listener.accept(one)));
       if (event instanceof PoolEvent.QueryReceived(var query)) {
-        queryListeners.getOrDefault(query.name(), _ -> {}).accept(query.payload());
+        queryListeners.getOrDefault(query.name(), _ -> {}).accept(query);
       }
       if (event instanceof PoolEvent.User user) {
         if (user.name().equals(NEW_LEADER)) {

@@ -49,6 +49,9 @@ public final class MemberTags {
   /// The id of the cluster that the member belongs to; see [ClusterBinding].
   private static final String CLUSTER = "ckv_id";
 
+  /// Marks an agent with failures that it cannot write; see [FailureChannel].
+  private static final String FAILURES = "ckv_fail";
+
   private static final Pattern CLUSTER_ID = Pattern.compile("[\\w-]{1,64}");
 
   private MemberTags() {}
@@ -137,6 +140,18 @@ public final class MemberTags {
     return changed;
   }
 
+  /// Sets the tag for unwritten failures; an empty one removes it.
+  static SortedMap<String, String> withFailures(Map<String, String> tags, String tag) {
+    SortedMap<String, String> changed = new TreeMap<>(tags);
+    changed.compute(FAILURES, (_, _) -> tag.isEmpty() ? null : tag);
+    return changed;
+  }
+
+  /// The tag for unwritten failures; empty if the member has none.
+  static String failures(Map<String, String> tags) {
+    return tags.getOrDefault(FAILURES, "");
+  }
+
   /// The id of a member's cluster; empty if it has none yet, or runs Consul.
   static String cluster(Map<String, String> tags) {
     String id = tags.getOrDefault(CLUSTER, "");
@@ -173,6 +188,7 @@ public final class MemberTags {
     shown.remove(ServerInfo.MAX_WAIT_TAG);
     shown.remove(ServerInfo.DEFAULT_WAIT_TAG);
     shown.remove(CLUSTER);
+    shown.remove(FAILURES);
     return shown;
   }
 

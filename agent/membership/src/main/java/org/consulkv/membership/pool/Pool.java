@@ -219,7 +219,7 @@ final class Pool implements AutoCloseable {
   }
 
   /// Converting a member copies its tags, which is too slow for counting thousands.
-  private List<org.consulkv.gossip.serf.Member> unconverted() {
+  List<org.consulkv.gossip.serf.Member> unconverted() {
     return running().map(GossipPool::members).orElse(List.of());
   }
 
@@ -261,6 +261,11 @@ final class Pool implements AutoCloseable {
         });
   }
 
+  /// Blocks until the pool has started.
+  void announceFailures(String tag) {
+    changeTags(await(), old -> MemberTags.withFailures(old, tag));
+  }
+
   synchronized void repeatTags() {
     running().ifPresent(pool -> pool.setTags(tags));
   }
@@ -277,8 +282,8 @@ final class Pool implements AutoCloseable {
   private synchronized void changeTags(GossipPool pool, UnaryOperator<Map<String, String>> change) {
     Map<String, String> changed = change.apply(tags);
     if (!changed.equals(tags)) {
-      tags = changed;
       pool.setTags(changed);
+      tags = changed;
     }
   }
 

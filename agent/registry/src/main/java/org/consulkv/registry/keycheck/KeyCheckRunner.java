@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.consulkv.base.time.Durations;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.definition.CheckDefinition;
@@ -22,6 +23,7 @@ import org.consulkv.ports.loop.Backoff;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.server.discovery.checks.Assignment;
 import org.consulkv.server.discovery.checks.ResultValidator;
+import org.consulkv.server.discovery.unwritten.FailureIds;
 import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
@@ -236,6 +238,11 @@ public final class KeyCheckRunner implements AutoCloseable {
     public void restored() {
       results.sendAll();
     }
+  }
+
+  /// Returns the [FailureIds] of the critical checks whose result the servers may lack.
+  public LongStream unwrittenFailures() {
+    return results.unwrittenFailures().stream().mapToLong(FailureIds::keyCheck);
   }
 
   /// Sends all results again, because the servers may have lost them.

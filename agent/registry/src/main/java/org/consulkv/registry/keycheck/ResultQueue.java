@@ -11,12 +11,14 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.server.discovery.checks.ResultValidator;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +52,9 @@ final class ResultQueue implements AutoCloseable {
 
   private final Map<String, CheckResult> deferred = new HashMap<>();
   private final SequencedSet<String> unsent = new LinkedHashSet<>();
+
+  /// The results of the report that has no answer yet.
+  private List<CheckResult> inFlight = List.of();
 
   /// The ids of those published results that are dropped when the servers have them.
   private final Set<String> once = new HashSet<>();
@@ -147,6 +152,15 @@ final class ResultQueue implements AutoCloseable {
     sendAll();
   }
 
+  /// The ids of the checks whose latest result is critical, and may be unknown to the servers.
+  synchronized List<String> unwrittenFailures() {
+    return Stream.concat(inFlight.stream().map(CheckResult::ownId), unsent.stream())
+        .map(published::get)
+        .filter(result -> result != null && result.status().equals(Check.CRITICAL))
+        .map(CheckResult::ownId)
+        .toList();
+  }
+
   /// Sends all results again.
   synchronized void sendAll() {
     unsent.addAll(published.keySet());
@@ -200,11 +214,13 @@ final class ResultQueue implements AutoCloseable {
     }
     sending = due || !batch.isEmpty();
     due = false;
+    inFlight = batch;
     return sending ? batch : null;
   }
 
   private synchronized void sent(List<CheckResult> batch, @Nullable Throwable failure) {
     sending = false;
+    inFlight = List.of();
     if (failure != null) {
       batch.stream().map(CheckResult::ownId).filter(published::containsKey).forEach(unsent::add);
       if (!failing && !unsent.isEmpty()) {

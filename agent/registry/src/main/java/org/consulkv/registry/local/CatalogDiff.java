@@ -51,7 +51,10 @@ final class CatalogDiff {
     Set<String> takenTags = services(catalog.services());
     checks(catalog.checks(), catalog.services());
     // Every difference is due now. The rest are refused removals of what the catalog lacks.
-    unsynced.removeSuspended();
+    // A view without the node proves nothing: the agent's token may be unable to read it.
+    if (catalog.node().isPresent()) {
+      unsynced.removeSuspended();
+    }
     unlisted.removeSynced();
     return takenTags;
   }

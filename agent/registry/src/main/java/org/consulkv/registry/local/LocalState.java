@@ -1,7 +1,6 @@
 package org.consulkv.registry.local;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
@@ -120,11 +120,7 @@ public final class LocalState implements CheckListener {
 
   /// The checks of a service, or of the node for the empty id, in the order of their ids.
   public synchronized List<LocalCheck> checksOf(String serviceId) {
-    List<LocalCheck> found = new ArrayList<>();
-    for (String id : idsOf(serviceId)) {
-      Optional.ofNullable(checks.get(id)).ifPresent(found::add);
-    }
-    return found;
+    return idsOf(serviceId).stream().flatMap(id -> check(id).stream()).toList();
   }
 
   /// The checks of a service and of the node that have had a result; empty if there is no such
@@ -632,6 +628,13 @@ public final class LocalState implements CheckListener {
   private boolean hasUnreportedFailure(LocalCheck check) {
     var item = new OfCheck(check.id());
     return hasFailed(check) && unsynced.version(item) != null && !unsynced.isWithdrawn(item);
+  }
+
+  /// Returns the `FailureIds` of the failed checks and deregistered services that the catalog may
+  /// still show as healthy. A check that is critical for lack of a first result has not failed.
+  public synchronized LongStream unwrittenFailures() {
+    return unsynced.failures(
+        id -> check(id).filter(it -> it.definition() == null || hasResult(id)));
   }
 
   /// Records that the catalog lacks a failed check of a service; see [UnlistedFailures].

@@ -10,7 +10,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.consulkv.server.discovery.unwritten.FailureIds;
+import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
 /// The items that differ from the catalog: the node, changed services and checks, and removed ones.
@@ -215,6 +219,29 @@ final class UnsyncedItems {
   /// Whether an item is unsynced and not suspended.
   boolean isDue(CatalogItem item) {
     return versions.containsKey(item) && !suspended.contains(item);
+  }
+
+  /// Returns the [FailureIds] of the critical checks and of the services that were removed on this
+  /// agent, unless its token has taken them out of discovery.
+  ///
+  /// @param result returns a check by its id, if its status is a result
+  LongStream failures(Function<String, Optional<LocalCheck>> result) {
+    LongStream.Builder ids = LongStream.builder();
+    for (CatalogItem item : versions.keySet()) {
+      if (withdrawn.contains(item)) {
+        continue;
+      }
+      if (item instanceof CatalogItem.OfService && removalTokens.containsKey(item)) {
+        ids.add(FailureIds.deregistered(item.id()));
+      } else if (item instanceof CatalogItem.OfCheck) {
+        result
+            .apply(item.id())
+            .map(LocalCheck::check)
+            .filter(check -> check.status().equals(Check.CRITICAL))
+            .ifPresent(check -> ids.add(FailureIds.of(check)));
+      }
+    }
+    return ids.build();
   }
 
   /// The items that are due, in the order of their first change.

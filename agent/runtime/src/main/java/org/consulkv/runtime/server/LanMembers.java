@@ -25,6 +25,7 @@ import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.ServerPart;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.server.engine.peer.FailureGossip;
 import org.jspecify.annotations.Nullable;
 
 /// The members of the LAN pool, for the tasks of the leader. Gossip describes client agents, and
@@ -181,6 +182,11 @@ final class LanMembers implements ClusterMembers {
   @Override
   public void onUnknownLeft(Consumer<String> listener) {
     cluster.onUnknownLeft(listener);
+  }
+
+  @Override
+  public FailureGossip failures() {
+    return cluster.failures();
   }
 
   @Override

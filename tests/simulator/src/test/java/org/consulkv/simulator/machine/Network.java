@@ -24,6 +24,7 @@ public final class Network {
   private final SimulationRandom random;
   private final Map<InetAddress, Host> hosts = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
+  private final Set<Port> blocked = new HashSet<>();
   private Quality quality = Quality.PERFECT;
   private long disturbedUntilNanos;
 
@@ -31,6 +32,8 @@ public final class Network {
   private long lateUntilNanos;
 
   private record Link(Host from, Host to) {}
+
+  private record Port(Host client, int number) {}
 
   /// The faults of all links that are not cut.
   ///
@@ -61,6 +64,19 @@ public final class Network {
   /// Repairs all links that are cut.
   public void reconnect() {
     cut.clear();
+  }
+
+  /// Drops the packets of all connections from a host to this port of any host, as a firewall does.
+  public void block(Host client, int port) {
+    blocked.add(new Port(client, port));
+  }
+
+  public void unblock(Host client, int port) {
+    blocked.remove(new Port(client, port));
+  }
+
+  boolean isBlocked(Host client, int port) {
+    return !blocked.isEmpty() && blocked.contains(new Port(client, port));
   }
 
   public void setQuality(Quality changed) {
@@ -124,7 +140,10 @@ public final class Network {
       SimulatedProcess from, InetSocketAddress to, Duration timeout) {
     var connected = new CompletableFuture<Socket>();
     Host target = hosts.get(to.getAddress());
-    if (target != null && reaches(from.host(), target) && reaches(target, from.host())) {
+    if (target != null
+        && reaches(from.host(), target)
+        && reaches(target, from.host())
+        && !isBlocked(from.host(), to.getPort())) {
       long roundTripNanos = latencyNanos(from.host(), target) + latencyNanos(target, from.host());
       if (roundTripNanos < timeout.toNanos()) {
         from.after(
@@ -133,7 +152,8 @@ public final class Network {
                 target
                     .listener(to.getPort())
                     .ifPresentOrElse(
-                        listener -> connected.complete(Socket.connect(from, listener)),
+                        listener ->
+                            connected.complete(Socket.connect(from, listener, to.getPort())),
                         () ->
                             connected.completeExceptionally(
                                 new ConnectException("connection refused"))));

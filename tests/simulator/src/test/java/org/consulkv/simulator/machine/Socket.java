@@ -18,6 +18,8 @@ public final class Socket {
 
   private final SimulatedProcess process;
   private final Object service;
+  private final Host client;
+  private final int serverPort;
 
   /// The actions of the other kernel for the messages that have not left this host.
   private final Queue<Runnable> unsent = new ArrayDeque<>();
@@ -28,15 +30,17 @@ public final class Socket {
   private long lastArrivalNanos;
   private boolean isOpen = true;
 
-  private Socket(SimulatedProcess process, Object service) {
+  private Socket(SimulatedProcess process, Object service, Host client, int serverPort) {
+    this.client = client;
+    this.serverPort = serverPort;
     this.process = process;
     this.service = service;
     process.sockets.add(this);
   }
 
-  static Socket connect(SimulatedProcess client, Host.Listener server) {
-    var socket = new Socket(client, server.service());
-    socket.peer = new Socket(server.process(), server.service());
+  static Socket connect(SimulatedProcess client, Host.Listener server, int port) {
+    var socket = new Socket(client, server.service(), client.host(), port);
+    socket.peer = new Socket(server.process(), server.service(), client.host(), port);
     socket.peer.peer = socket;
     return socket;
   }
@@ -137,7 +141,8 @@ public final class Socket {
     Host to = peer.process.host();
     if (!from.isOn()) {
       unsent.clear();
-    } else if (world.network().reaches(from, to)) {
+    } else if (world.network().reaches(from, to)
+        && !world.network().isBlocked(client, serverPort)) {
       while (!unsent.isEmpty()) {
         lastDueNanos =
             Math.max(lastDueNanos, world.nowNanos() + world.network().latencyNanos(from, to));

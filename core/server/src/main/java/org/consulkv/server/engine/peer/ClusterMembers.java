@@ -23,6 +23,11 @@ public interface ClusterMembers {
   /// must not block.
   default void onUnknownLeft(Consumer<String> listener) {}
 
+  /// The members that have failures which they cannot write.
+  default FailureGossip failures() {
+    return FailureGossip.NONE;
+  }
+
   /// The time after which a failed member is removed.
   default Duration reconnectTimeout() {
     return Duration.ofDays(3);
