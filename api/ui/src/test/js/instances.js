@@ -22,6 +22,13 @@ export function instanceTests() {
     assert.equal(await dashboard.getAttribute("href"), "https://grafana.example/d?s=a%26b&dc=dc1");
   });
 
+  browserTest("shows a service whose name is a URL", async (page, test) => {
+    await register(test, { ID: "probe-1", Service: "https://shop.example/ping" });
+    await visit(page, "services");
+    await follow(page, "https://shop.example/ping");
+    await row(page, "probe-1").waitFor();
+  });
+
   browserTest("shows the notes, ID, type, target, whole output and last changes of a check", async (page, test) => {
     const Output = `beginning ${"frame ".repeat(100)}hidden middle ${"frame ".repeat(100)}paper jam`;
     const Notes = "See https://wiki.example.com/printer. Not javascript:alert(1) or <a href=//x>this</a>";

@@ -36,6 +36,7 @@ class RouteTest {
     "/v1/x/../status/leader?a=b, /v1/status/leader?a=b",
     "/v1/kv, /v1/kv/",
     "/v1/kv//a%20b, /v1/kv/a%20b",
+    "/v1/health/service//web, /v1/health/service/web",
     "/, /ui/"
   })
   void redirectsToTheCleanedPath(String requested, String cleaned) throws IOException {

@@ -94,7 +94,15 @@ public final class ApiDispatcher implements RequestHandlers {
     } catch (RequestPath.Malformed e) {
       return answer(Response.text(400, "400 Bad Request").bare().close());
     }
-    if (config.http().unprintableCharFilter() && path.hasUnprintable()) {
+    String method = head.method().name();
+    FirstWrites.Place place = null;
+    if (loop != null && routes.blocksFor(path.text()) && !method.equals("GET")) {
+      place = firstWrites.enter();
+      place.leaveIfIncomplete(loop);
+    }
+    Route route = routes.find(path.text());
+    boolean isLiteral = route != null && route.takesLiterally(method, target);
+    if (!isLiteral && config.http().unprintableCharFilter() && path.hasUnprintable()) {
       return answer(Response.of(400).bare());
     }
     if (config.http().validateKeys()) {
@@ -103,18 +111,11 @@ public final class ApiDispatcher implements RequestHandlers {
         return answer(Response.text(400, error.get()));
       }
     }
-    String method = head.method().name();
-    if (!path.isClean()) {
+    if (!isLiteral && !path.isClean()) {
       return target.length() > HttpLimits.SMALL_REQUEST_BYTES
           ? answer(tooLongToRedirect())
           : redirect(method, path.cleaned(), target);
     }
-    FirstWrites.Place place = null;
-    if (loop != null && routes.blocksFor(path.text()) && !method.equals("GET")) {
-      place = firstWrites.enter();
-      place.leaveIfIncomplete(loop);
-    }
-    Route route = routes.find(path.text());
     if (route == null) {
       return routes().lacksSlash(path.text())
           ? redirect(method, new RequestPath(path.text() + "/"), target)

@@ -233,6 +233,7 @@ final class ClientExchange implements Exchange {
     if (gzip) {
       reply.compressElsewhereIfLong();
     }
+    LockReads.makeRetryable(method, target, reply);
     if (reply.isLong()) {
       sendInPieces(reply);
       return;

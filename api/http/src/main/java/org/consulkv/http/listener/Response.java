@@ -258,6 +258,12 @@ public final class Response {
         .thenApply(body -> longBody(body, new OutputBudget.Shared(body, body.length())));
   }
 
+  /// Changes the status of an error, and keeps the kind that the former one implied.
+  void replaceStatus(int other) {
+    completeErrorHeaders();
+    status = other;
+  }
+
   private Response refuse() {
     release();
     status = 503;

@@ -123,6 +123,26 @@ public final class Route {
     path = variable < 0 ? template : template.substring(0, variable);
   }
 
+  /// Whether the path is neither cleaned nor checked for unprintable characters, because it ends
+  /// with the name or ID of a node, service or check. Those are registered in a body, and so may
+  /// contain `//`, `..` or a no-break space.
+  ///
+  /// A read with an unescaped slash before the name is still redirected: clients that join their
+  /// paths carelessly follow that redirect, and would otherwise get an empty list.
+  public boolean takesLiterally(String method, String target) {
+    return endsWithCatalogName()
+        && method(method) != null
+        && !(method.equals("GET") && target.startsWith(path + "/"));
+  }
+
+  private boolean endsWithCatalogName() {
+    return switch (template.substring(path.length())) {
+      case "{node}", "{service}", "{gateway}" -> true;
+      case "{id}" -> path.startsWith(AGENT_PREFIX);
+      default -> false;
+    };
+  }
+
   /// Adds a method. The header `Allow` lists methods in the order in which they were added.
   ///
   /// @param guard what the caller needs
