@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.runtime.Agent;
-import org.consulkv.server.engine.operation.OvertakenWrites;
+import org.consulkv.server.engine.operation.GivenUpSubjects;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 
@@ -19,7 +19,7 @@ public final class LocalChanges {
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   /// Remembers about a thousand removals.
-  private final OvertakenWrites overtaken = new OvertakenWrites(320 << 10);
+  private final GivenUpSubjects givenUp = new GivenUpSubjects(320 << 10);
 
   private final Agent agent;
   private final Executor mayBlock;
@@ -55,7 +55,7 @@ public final class LocalChanges {
     String writer = request.caller().accessor() + "/" + RegistrantHeader.idOf(request) + "/";
     long ageNanos = request.passes().age().toNanos();
     long nowNanos = agent.clock().nanos();
-    overtaken.admit(writer, request.passes().subjects(), nowNanos - ageNanos, nowNanos);
+    givenUp.admit(writer, request.passes().subjects(), nowNanos - ageNanos, nowNanos);
   }
 
   /// Completes when the changes so far are in the catalog, or after two seconds.

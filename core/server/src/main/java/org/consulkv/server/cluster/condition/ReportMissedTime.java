@@ -14,7 +14,7 @@ import org.consulkv.server.engine.permission.Resource;
 /// Reports that an overloaded client agent could not take renewals (ADR 0880). Fails with the kind
 /// `CONFLICT` unless the leader knows that agent.
 ///
-/// @param missed the length of the period, which lasts or has just ended
+/// @param missed the length of the period, which lasts or has just ended; zero reports nothing
 public record ReportMissedTime(String node, Duration missed) implements Action<Void> {
   /// It stands in for renewals.
   @Override
@@ -42,7 +42,9 @@ public record ReportMissedTime(String node, Duration missed) implements Action<V
     if (!context.reads().leads()) {
       throw new ApiException(ErrorKind.NO_LEADER, "not the leader");
     }
-    context.capability(ForwarderMonitor.class).clientAgentMissed(node, missed);
+    if (missed.isPositive()) {
+      context.capability(ForwarderMonitor.class).clientAgentMissed(node, missed);
+    }
     return CompletableFuture.completedFuture(null);
   }
 }

@@ -8,10 +8,7 @@ import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
-import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.OverloadException;
 
 /// Refuses a write that would undo a later one of its token (ADR 0900).
 ///
@@ -20,15 +17,13 @@ import org.consulkv.server.engine.error.OverloadException;
 /// another. So the leader remembers what each token has given up, and when that request was sent.
 /// Requests carry their age instead of a time, so only this server's clock is used.
 ///
-/// Threading: thread-safe. Its monitor makes each update of the cache atomic.
+/// Threading: thread-safe.
 public final class OvertakenWrites {
   /// No client gives up sooner, so a younger write is concurrent with those that have passed it.
   public static final long MIN_AGE_NANOS = Duration.ofMillis(100).toNanos();
 
   /// Enough for about 15,000 subjects of usual length.
   private static final long LIMIT_BYTES = 4 << 20;
-
-  private static final int ENTRY_BYTES = 160;
 
   private record Open(long sentNanos, CompletableFuture<?> end) {}
 
@@ -38,36 +33,11 @@ public final class OvertakenWrites {
   /// The latest write that waits to give a subject up, by accessor and path.
   private final NavigableMap<String, Open> waiting = new ConcurrentSkipListMap<>();
 
-  /// By accessor and path.
-  private final BoundedCache<String, Long> givenUpNanos;
+  private final GivenUpSubjects givenUp = new GivenUpSubjects(LIMIT_BYTES);
 
-  public OvertakenWrites() {
-    this(LIMIT_BYTES);
-  }
-
-  /// @param limitBytes the memory for the subjects that were given up
-  public OvertakenWrites(long limitBytes) {
-    givenUpNanos = new BoundedCache<>(() -> limitBytes);
-  }
-
-  /// Records a write that is about to run.
-  ///
-  /// @param sentNanos when it has arrived at its first agent
-  /// @throws OverloadException if a later write has given up one of its other subjects
+  /// As [GivenUpSubjects#admit].
   public void admit(String accessor, List<WriteSubject> subjects, long sentNanos, long nowNanos) {
-    if (nowNanos - sentNanos >= MIN_AGE_NANOS
-        && subjects.stream()
-            .anyMatch(it -> !it.isGivenUp() && isOvertaken(accessor, it, sentNanos))) {
-      throw new OverloadException(
-          ErrorKind.OVERLOADED,
-          "while this request waited, a later one has released, failed or deregistered the same"
-              + " object; nothing was changed; send it again if you still need it");
-    }
-    for (WriteSubject subject : subjects) {
-      if (subject.isGivenUp()) {
-        remember(accessor + subject.path(), sentNanos);
-      }
-    }
+    givenUp.admit(accessor, subjects, sentNanos, nowNanos);
   }
 
   /// Notes a write that has started, until it has ended.
@@ -130,20 +100,5 @@ public final class OvertakenWrites {
                 .flatMap(path -> Stream.ofNullable(writes.get(accessor + path))),
             writes.subMap(key, false, key + Character.MAX_VALUE, false).values().stream())
         .toList();
-  }
-
-  private boolean isOvertaken(String accessor, WriteSubject subject, long sentNanos) {
-    return subject.lineage().stream().anyMatch(path -> hasLater(accessor + path, sentNanos));
-  }
-
-  private boolean hasLater(String key, long sentNanos) {
-    Long known = givenUpNanos.peek(key);
-    return known != null && known - sentNanos > 0;
-  }
-
-  private synchronized void remember(String key, long sentNanos) {
-    if (!hasLater(key, sentNanos)) {
-      givenUpNanos.put(key, sentNanos, ENTRY_BYTES + 2L * key.length());
-    }
   }
 }
