@@ -83,6 +83,7 @@ nav:
           - Commands: reference/commands.md
           - Output and errors: reference/command-line.md
           - Configuration: reference/configuration.md
+          - Limits: reference/limits.md
           - Metrics: reference/metrics.md
           - Agent runtime: reference/operations.md
           - Agent cache: reference/outage.md

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Derives the attacks on an operation: its example, with one or two parts replaced by a [Shape].
 /// The parts are the parameters and body fields in the OpenAPI document, and those of the example.
 final class Attacks {
-  /// The limits of docs/reference/security.md, less some room for the rest of the example.
+  /// The limits of docs/reference/limits.md, less some room for the rest of the example.
   private static final int HEAD_BYTES = (1 << 20) - 4096;
 
   private static final int BODY_BYTES = (2 << 20) - 4096;
