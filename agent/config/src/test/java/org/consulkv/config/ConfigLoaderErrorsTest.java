@@ -45,6 +45,14 @@ class ConfigLoaderErrorsTest {
   }
 
   @Test
+  void doesNotTakeNullForThePrefixOfAllKeys() {
+    assertRefused(
+        "x.json",
+        "{\"last_known\": {\"key_prefixes\": [null]}}",
+        "'last_known.key_prefixes[0]' must be a string");
+  }
+
+  @Test
   void reportsTheKeyAndTheExpectedType() {
     assertRefused(
         "x.hcl",

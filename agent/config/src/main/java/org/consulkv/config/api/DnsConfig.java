@@ -139,7 +139,9 @@ public record DnsConfig(
   private static List<String> recursors(ConfigValues values, Host host) {
     List<String> all = new ArrayList<>();
     for (String recursor : values.texts("recursors")) {
-      host.evaluateRequired("recursors", recursor).forEach(one -> all.add(withPort(one)));
+      if (!recursor.isEmpty()) { // Consul starts with one that is empty or null
+        host.evaluateRequired("recursors", recursor).forEach(one -> all.add(withPort(one)));
+      }
     }
     return all;
   }

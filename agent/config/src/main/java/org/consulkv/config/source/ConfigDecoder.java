@@ -220,9 +220,12 @@ final class ConfigDecoder {
         : typeError(path, "a string", node);
   }
 
-  /// As in Consul, `null` in a list or map is the empty string.
+  /// As in Consul, `null` in a list or map is the empty string. It is refused among the prefixes of
+  /// saved keys, where the empty string writes every value to the disk, unencrypted.
   private Optional<String> textElement(String path, SyntaxNode node) {
-    return node instanceof SyntaxNode.Null ? Optional.of("") : text(path, node);
+    return node instanceof SyntaxNode.Null && !path.startsWith("last_known.key_prefixes[")
+        ? Optional.of("")
+        : text(path, node);
   }
 
   private Optional<Duration> duration(String path, SyntaxNode node) {

@@ -32,6 +32,14 @@ class HostTest {
     assertThat(Host.thisMachine().evaluateRequired("bind_addr", FIRST_IPV4)).hasSize(1);
   }
 
+  /// A template of a configuration renders an unset variable in one of these ways.
+  @Test
+  void skipsARecursorThatIsNullOrEmpty() {
+    String json = "{\"recursors\": [null, \"\", \"10.9.9.9\"]}";
+    assertThat(new ConfigFiles(folder).load("x.json", json).config().dns().recursors())
+        .containsExactly("10.9.9.9:53");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
