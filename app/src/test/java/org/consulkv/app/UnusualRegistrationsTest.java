@@ -95,6 +95,23 @@ class UnusualRegistrationsTest {
   }
 
   @ParameterizedTest
+  @FieldSource("NAMES")
+  void commandsFindAndRemoveTheConfigurationEntryOfAService(String name) {
+    String entry = "{\"Kind\":\"service-defaults\",\"Name\":\"" + name + "\"}";
+    assertThat(client.put("/v1/config", entry)).isEqualTo("200 true");
+    assertThat(client.consul("config", "read", "-kind=service-defaults", "-name=" + name))
+        .contains("CreateIndex");
+    assertThat(client.consul("config", "delete", "-kind=service-defaults", "-name=" + name))
+        .contains("deleted");
+    assertThat(client.get("/v1/config/service-defaults")).isEqualTo("200 []");
+  }
+
+  @Test
+  void redirectsAReadWithASlashBeforeTheNameOfAConfigurationEntry() {
+    assertThat(client.get("/v1/config/service-defaults//web")).endsWith("/ \"web\"");
+  }
+
+  @ParameterizedTest
   @CsvSource({"100, 900", "2000, 8", "16384, 24", "1, 500000"})
   void listsAServiceWithManyOrLongTags(int count, int length) {
     String tags = tags(count, length);

@@ -102,6 +102,8 @@ public final class Route {
   /// Requests below this path concern the agent that received them.
   private static final String AGENT_PREFIX = "/v1/agent/";
 
+  private static final String CONFIG_PREFIX = "/v1/config/";
+
   /// The exceptions, which only read replicated state.
   private static final Set<String> REPLICATED =
       Set.of("/v1/agent/connect/authorize", "/v1/agent/connect/ca/roots");
@@ -124,21 +126,29 @@ public final class Route {
   }
 
   /// Whether the path is neither cleaned nor checked for unprintable characters, because it ends
-  /// with the name or ID of a node, service or check. Those are registered in a body, and so may
-  /// contain `//`, `..` or a no-break space.
+  /// with the name or ID of a node, service, check or configuration entry. Those are registered in
+  /// a body, and so may contain `//`, `..` or a no-break space.
   ///
   /// A read with an unescaped slash before the name is still redirected: clients that join their
   /// paths carelessly follow that redirect, and would otherwise get an empty list.
   public boolean takesLiterally(String method, String target) {
     return endsWithCatalogName()
         && method(method) != null
-        && !(method.equals("GET") && target.startsWith(path + "/"));
+        && !(method.equals("GET") && hasSlashBeforeName(target));
+  }
+
+  /// The name of a configuration entry follows its kind.
+  private boolean hasSlashBeforeName(String target) {
+    return target.startsWith(path + "/")
+        || (path.equals(CONFIG_PREFIX)
+            && target.startsWith("//", target.indexOf('/', path.length())));
   }
 
   private boolean endsWithCatalogName() {
     return switch (template.substring(path.length())) {
       case "{node}", "{service}", "{gateway}" -> true;
       case "{id}" -> path.startsWith(AGENT_PREFIX);
+      case "{kind}" -> path.equals(CONFIG_PREFIX);
       default -> false;
     };
   }

@@ -29,7 +29,7 @@ record EntryFlags(Flag kind, Flag name) {
   }
 
   static String path(String kind, String name) {
-    return "/v1/config/" + PercentEncoding.key(kind) + "/" + PercentEncoding.key(name);
+    return "/v1/config/" + PercentEncoding.key(kind) + "/" + PercentEncoding.segment(name);
   }
 
   /// The entry in messages.
