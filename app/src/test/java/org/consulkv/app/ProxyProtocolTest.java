@@ -33,6 +33,8 @@ class ProxyProtocolTest {
       get() { curl -sf --cacert cluster/ca.pem -H "X-Consul-Token: $(<cluster/management.token)" "$@"; }
       for n in 1 2; do await get https://10.0.0.$n:8501/v1/agent/ready -o /dev/null; done
       sed -i -E '/^ *(user|group|log) /d; s|/etc/haproxy|cluster|; s|bind :|bind 10.0.0.10:|' cluster/haproxy.cfg
+      printf '%s\\n' 'listen plain' 'mode tcp' 'bind 10.0.0.10:8511' 'source 10.0.0.10' 'server s1 10.0.0.1:8501' \\
+        >>cluster/haproxy.cfg
       PATH=$PATH:/usr/sbin haproxy -db -f cluster/haproxy.cfg &>haproxy.log & haproxy=$!
       . cluster/cli.env
       api() { get "$CONSUL_HTTP_ADDR/v1/$1" "${@:2}"; }
@@ -81,6 +83,15 @@ class ProxyProtocolTest {
       register 1 declared '' -H 'X-Consul-Connection: 10.0.1.2:1 10.0.0.10:8501' >/dev/null
       for id in own1 own2; do is $(instance $id '.Checks[].Type') tcp "check of $id"; done
       for id in other1 other2 declared; do is $(instance $id '.Checks[].Type') ttl "check of $id"; done
+
+      for version in http1.1 http2; do
+        CONSUL_HTTP_ADDR=https://10.0.0.10:8511 register 1 plain$version '' --$version >/dev/null
+        is $(instance plain$version '.Checks[].Type') ttl "check behind a plain balancer with $version"
+        CONSUL_HTTP_ADDR=https://10.0.0.1:8501 register 1 direct$version '' --$version >/dev/null
+        is $(instance direct$version '.Checks[].Type') tcp "check without a balancer with $version"
+      done
+      register 1 stated ', "Address": "10.0.1.1"' --connect-to ::10.0.0.1: >/dev/null
+      is $(instance stated '.Checks[].Type') tcp "check of an address that the caller has stated"
 
       register 1 restored "$(ttl 3s)" >/dev/null
       api snapshot -o snapshot

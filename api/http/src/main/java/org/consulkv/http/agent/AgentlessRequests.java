@@ -86,7 +86,7 @@ public final class AgentlessRequests {
         age ->
             registration
                 .asReceived(age, instanceAddress(request))
-                .withCallerAddress(verifiedAddress(request)),
+                .withCallerAddress(verifiedAddress(request, definition.service().address())),
         () -> {
           request.responder().markChanged();
           warnIfUnchecked(
@@ -177,8 +177,25 @@ public final class AgentlessRequests {
   }
 
   /// The caller's address without what it, or an agent that has relayed its request, has declared.
-  private String verifiedAddress(ApiRequest request) {
-    return request.origin().isPresent() ? "" : callerAddress(request);
+  /// Empty if it may be that of a plain load balancer, whose open port would keep an instance
+  /// passing.
+  ///
+  /// @param stated the address that the request gives its instance; empty for none
+  private String verifiedAddress(ApiRequest request, String stated) {
+    boolean isOwn = !stated.isEmpty() || isProxied(request) || isDirect(request);
+    return isOwn && request.origin().isEmpty() ? callerAddress(request) : "";
+  }
+
+  /// Whether the caller is on this machine, or has called the IP address that accepted its request.
+  /// A DNS name may be a load balancer's.
+  private static boolean isDirect(ApiRequest request) {
+    if (!(request.exchange().accepted() instanceof InetSocketAddress own)
+        || own.getAddress().isLoopbackAddress()
+        || DeclaredConnection.of(request).endsAt(own)) {
+      return true;
+    }
+    String host = request.header("Host").replaceFirst(":\\d+$", "");
+    return own.getAddress().equals(NetUtil.createInetAddressFromIpAddressString(host));
   }
 
   private static boolean isProxied(ApiRequest request) {
@@ -217,7 +234,7 @@ public final class AgentlessRequests {
                     registrant,
                     arrival.delay(),
                     instanceAddress(request),
-                    verifiedAddress(request)),
+                    verifiedAddress(request, "")),
                 request::ok));
   }
 

@@ -25,7 +25,7 @@ public final class ImplicitCheck {
   public static final String UNCHECKED =
       "The instance has no health check. Register it with a TTL check and send heartbeats, or with"
           + " an agent on its machine. Or let the servers probe it: that needs a port, and an"
-          + " address that is not loopback. Register it from that address, or with node:write on "
+          + " Address that is not loopback. Register it from that address, or with node:write on "
           + AgentlessNode.NAME;
 
   private static final String INTERVAL = "5s";
