@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.PresenceOutput;
@@ -17,6 +18,7 @@ import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
@@ -31,7 +33,10 @@ import org.consulkv.state.txn.TxnOp;
 /// The checks that gossip from one member may make critical: those of its own node in the catalog
 /// except `serfHealth`, and the probes that it runs for keys. Checks that have failed already are
 /// left out, so that they keep their output.
-record NodeChecks(String node, List<Check> checks, List<KeyProbe> probes) {
+///
+/// @param unchecked the node's services without a check, which only a removal takes out of
+///   discovery
+record NodeChecks(String node, List<Check> checks, List<KeyProbe> probes, List<Service> unchecked) {
   private static final String ADVICE =
       " in gossip, because it cannot write to the servers; run \"consul doctor\" on that agent";
 
@@ -49,17 +54,27 @@ record NodeChecks(String node, List<Check> checks, List<KeyProbe> probes) {
   static NodeChecks of(Snapshot state, Announcement member) {
     String node = member.name();
     if (!isAgent(state, member)) {
-      return new NodeChecks(node, List.of(), List.of());
+      return new NodeChecks(node, List.of(), List.of(), List.of());
     }
+    List<Check> all = CatalogQueries.nodeChecks(state, WatchSet.NONE, node).value();
     return new NodeChecks(
         node,
-        CatalogQueries.nodeChecks(state, WatchSet.NONE, node).value().stream()
+        all.stream()
             .filter(check -> !FoldedName.same(check.id(), Check.SERF_HEALTH))
             .filter(check -> !isCritical(check) || FailureIds.hasOnlyLostPresence(check))
             .toList(),
         state.prefix(BindingTables.OWN_CHECK, Index.nameKey(node), WatchSet.NONE).stream()
             .flatMap(row -> probe(state, row).stream())
-            .toList());
+            .toList(),
+        unchecked(state, node, all));
+  }
+
+  private static List<Service> unchecked(Snapshot state, String node, List<Check> checks) {
+    Set<String> checked =
+        checks.stream().map(it -> FoldedName.fold(it.serviceId())).collect(Collectors.toSet());
+    return state.prefix(CatalogTables.SERVICE_ID, Index.nameKey(node), WatchSet.NONE).stream()
+        .filter(it -> !checked.contains(FoldedName.fold(it.id())))
+        .toList();
   }
 
   private static boolean isAgent(Snapshot state, Announcement member) {
@@ -86,19 +101,22 @@ record NodeChecks(String node, List<Check> checks, List<KeyProbe> probes) {
     return check.status().equals(Check.CRITICAL);
   }
 
-  /// The index of the last change of one of these checks; 0 if there is none.
+  /// The index of the last change of one of these rows; 0 if there is none.
   long lastIndex() {
-    return LongStream.concat(
+    return Stream.of(
             checks.stream().mapToLong(Check::modifyIndex),
-            probes.stream().mapToLong(KeyProbe::index))
+            probes.stream().mapToLong(KeyProbe::index),
+            unchecked.stream().mapToLong(Service::modifyIndex))
+        .flatMapToLong(indexes -> indexes)
         .max()
         .orElse(0);
   }
 
-  /// Returns the commands that make the named checks critical. Each check of the catalog has its
-  /// own check-and-set, so that a concurrent write to one does not fail the others.
+  /// Returns the commands that make the named checks critical, and remove the named services that
+  /// have none. Each row of the catalog has its own check-and-set, so that a concurrent write to
+  /// one does not fail the others.
   ///
-  /// @param askedIndex checks that were written after it may be newer than the IDs, and are skipped
+  /// @param askedIndex rows that were written after it may be newer than the IDs, and are skipped
   List<Command> fail(Set<Long> ids, long askedIndex) {
     List<Command> commands = new ArrayList<>();
     for (Check check : checks) {
@@ -107,6 +125,12 @@ record NodeChecks(String node, List<Check> checks, List<KeyProbe> probes) {
             .map(output -> check.withResult(Check.CRITICAL, output))
             .map(failed -> new TxnCommand(List.of(new TxnOp.CheckOp(CatalogVerb.CAS, failed))))
             .ifPresent(commands::add);
+      }
+    }
+    for (Service service : unchecked) {
+      if (service.modifyIndex() <= askedIndex
+          && ids.contains(FailureIds.deregistered(service.id()))) {
+        commands.add(new TxnCommand(List.of(new TxnOp.ServiceOp(CatalogVerb.DELETE_CAS, service))));
       }
     }
     List<CheckResult> results =

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Such an agent has a gossip tag. A tag may be minutes old, so it proves nothing: it only makes
 /// the leader start an _inquiry_, which asks the agent for its present [FailureIds], page by page.
-/// An inquiry is repeated if it got no answer, if the tag changes, or if a check of the node is
+/// An inquiry is repeated if it got no answer, if the tag changes, or if a row of the node is
 /// written again without a failure, as by a delayed write of the agent.
 ///
 /// **No old failure unlists a living instance.** The leader writes a failure only if the agent has
@@ -214,7 +214,7 @@ public final class UnwrittenFailures {
     if (!commands.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("node", node)
-          .log("agent cannot write and reports failures in gossip, marking these checks critical");
+          .log("agent cannot write and reports failures in gossip, storing them");
       CompletableFuture.allOf(
               commands.stream().map(writes::proposeAsLeader).toArray(CompletableFuture[]::new))
           .join();

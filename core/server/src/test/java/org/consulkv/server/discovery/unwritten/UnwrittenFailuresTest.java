@@ -26,6 +26,7 @@ import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +106,48 @@ class UnwrittenFailuresTest {
     assertThat(criticalAfter(ofSeconds(2))).extracting(Check::id).containsExactly("disk");
     leader.time.advance(ofMinutes(10));
     assertThat(queries).isOne();
+  }
+
+  private void registerWithoutCheck(String id, int port) {
+    Node node =
+        leader.store.snapshot().first(CatalogTables.NODE_NAME, "web1", WatchSet.NONE).orElseThrow();
+    var service = Optional.of(Service.of("web1", id, id, port));
+    leader
+        .server
+        .writes()
+        .propose(new CatalogCommand.Register(node, true, service, List.of()))
+        .join();
+  }
+
+  private List<Service> servicesAfter(Duration time) {
+    leader.time.advance(time);
+    return CatalogQueries.node(leader.store.snapshot(), WatchSet.NONE, "web1")
+        .value()
+        .orElseThrow()
+        .services();
+  }
+
+  @Test
+  void removesADeregisteredServiceThatHasNoCheck() {
+    List.of("gone", "kept").forEach(id -> registerWithoutCheck(id, 80));
+    failures.add(FailureIds.deregistered("gone"));
+
+    assertThat(servicesAfter(ofSeconds(29))).hasSize(2);
+    assertThat(servicesAfter(ofMinutes(10))).extracting(Service::id).containsExactly("kept");
+    assertThat(queries).isOne();
+  }
+
+  @Test
+  void keepsAServiceThatTheAgentHasRegisteredSinceTheQuery() {
+    registerWithoutCheck("web", 80);
+    failures.add(FailureIds.deregistered("web"));
+    inTransit =
+        answer -> {
+          failures.clear();
+          registerWithoutCheck("web", 81);
+          return answer;
+        };
+    assertThat(servicesAfter(ofMinutes(1))).extracting(Service::port).containsExactly(81);
   }
 
   @Test
