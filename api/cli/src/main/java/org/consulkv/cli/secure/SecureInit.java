@@ -46,7 +46,7 @@ public final class SecureInit extends Command {
         servers, with hourly snapshots, and that of all client agents.
         With -load-balancer, the servers accept HTTPS from the network, and services
         without client agents. It then adds haproxy.cfg, and cli.env for your shell.
-        The balancer passes on the addresses of its callers, on port 8504 of the servers.
+        The balancer passes on the addresses of callers, on port 8504 of the servers.
         Creates DIRECTORY if it is missing, and fails if it has one of these files.
         Needs no agent. Run it once for a cluster.
         """,
