@@ -233,7 +233,7 @@ class SupervisionTest {
         [ $KIND = local ] || line='url=/v1/kv/k '
         await grep -q bmV3 watch.log; await grep -q "$line" monitor.log
         [ $KIND != local ] || await grep -q 'put k .*new' stream.log
-        kill $lock $run; status $lock 0; status $run 0
+        kill $lock $run; status $lock 2; status $run 0
         await unlisted; [ "$(admin session/list)" = '[]' ]
         """);
   }
@@ -267,7 +267,7 @@ class SupervisionTest {
         """
         cluster "$LOCKS"
         signals='HUP USR1 USR2 WINCH ALRM CONT PWR ABRT 37'
-        consul %1$s -- bash -c 'for s in $0; do trap "touch got$s" $s; done; trap exit QUIT
+        consul %1$s -- bash -c 'for s in $0; do trap "touch got$s" $s; done; trap "exit 0" QUIT
           touch up; while :; do sleep 0.1; done' "$signals" & run=$!
         await test -e up
         for s in $signals; do kill -$s $run; await test -e got$s; done
@@ -294,7 +294,7 @@ class SupervisionTest {
         E
         init='timeout -s KILL 60 unshare --pid --fork --mount-proc --kill-child'
         $init $RUN -- sh orphans & status $! 7
-        $init consul lock -child-exit-code -shell=false job sh orphans & status $! 2
+        $init consul lock -shell=false job sh orphans & status $! 2
 
         $init $RUN -drain=0s ./web & outer=$!
         await check 'passing*'

@@ -33,7 +33,7 @@ public final class Lock extends ClientCommand {
   private final Flag agentless =
       flags.toggle("agentless", "Keeps the lock if the agent fails or leaves the cluster");
   private final Flag childExitCode =
-      flags.toggle("child-exit-code", "Exits with status 2 if PROGRAM fails");
+      flags.declare("child-exit-code", FlagKind.SWITCH, "true", "Exits with 2 if PROGRAM fails");
   private final Flag monitorRetry =
       flags.declare(
           "monitor-retry",
@@ -90,10 +90,10 @@ public final class Lock extends ClientCommand {
         With -agentless, or if the agent has that setting, the session belongs to no
         agent's node, so -http-addr may be a load balancer.
 
-        The exit status is 1 if the lock was not acquired or was lost. A failure of
-        PROGRAM counts only with -child-exit-code.
+        The exit status is 1 if the lock was not acquired or was lost, and 2 if PROGRAM
+        failed or was ended by a signal.
         """,
-        "consul lock -timeout=1m -child-exit-code locks/backup ./backup.sh",
+        "consul lock -timeout=1m locks/backup ./backup.sh",
         "consul lock -n=3 locks/workers ./worker.sh",
         "consul lock -agentless -http-addr=consul.example.com:8500 locks/cron ./cron.sh");
   }

@@ -231,10 +231,10 @@ final class LockRun {
     return exitStatus(lockLost, plan.childExitCode() && !failure.isEmpty());
   }
 
-  /// An interrupt is not a failure, because service managers and scripts stop the command with one.
+  /// After an interrupt, the program's own status says whether it has ended cleanly.
   ///
   /// @param lockLost whether the program was terminated because the lock was lost
-  /// @param childFailed whether the program failed and `-child-exit-code` is set
+  /// @param childFailed whether the program failed and `-child-exit-code` is on
   static int exitStatus(boolean lockLost, boolean childFailed) {
     if (lockLost) {
       return ExitCode.FAILED;

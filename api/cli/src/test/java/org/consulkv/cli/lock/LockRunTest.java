@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class LockRunTest {
   @Test
-  void succeedsAfterAnInterrupt() {
+  void succeedsWithTheProgram() {
     assertThat(LockRun.exitStatus(false, false)).isZero();
   }
 

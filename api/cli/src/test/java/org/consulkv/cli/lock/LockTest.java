@@ -126,10 +126,16 @@ class LockTest {
   }
 
   @Test
-  void succeedsEvenIfTheProgramFails() {
+  void failsIfTheProgramFails() {
     lockIsFree();
-    assertThat(shell.run("lock", "job", "exit 3")).isZero();
+    assertThat(shell.run("lock", "job", "exit 3")).isEqualTo(2);
     assertThat(shell.err()).isEqualTo("Error running handler: exit status 3\n");
+  }
+
+  @Test
+  void ignoresAFailureOfTheProgramIfRequested() {
+    lockIsFree();
+    assertThat(shell.run("lock", "-child-exit-code=false", "job", "exit 3")).isZero();
   }
 
   @Test
