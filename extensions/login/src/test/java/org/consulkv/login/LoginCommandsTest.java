@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LoginCommandsTest {
@@ -31,6 +32,34 @@ class LoginCommandsTest {
       assertThat(shell.err()).contains("must be pretty or json");
     }
     assertThat(agent.requests()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auth-method update -name=m", "binding-rule update -id=5f1c"})
+  void refusesAnUpdateThatNamesNoChange(String command) {
+    assertThat(shell.run(("acl " + command).split(" "))).isOne();
+    assertThat(shell.err()).contains("Nothing to update");
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-bind-name=builtin/node, true",
+    "-bind-type=templated-policy, true",
+    "-bind-name=builtin/dns, false",
+    "-bind-type=role, false"
+  })
+  void aBindingRuleKeepsItsVariableWhileItNeedsOne(String option, boolean kept) {
+    String id = "22222222-2222-4222-8222-222222222222";
+    agent.otherwise(
+        200,
+        """
+        {"ID":"%s","BindType":"templated-policy","BindName":"builtin/service",\
+        "BindVars":{"Name":"web"}}\
+        """
+            .formatted(id));
+    assertThat(shell.run("acl", "binding-rule", "update", "-id=" + id, option)).isZero();
+    assertThat(agent.requests().getLast().contains("\"web\"")).isEqualTo(kept);
   }
 
   @Test

@@ -39,6 +39,16 @@ public abstract class AclWriteCommand extends AclCommand {
   /// entry to change.
   protected abstract JsonObject entry(Client client, Terminal terminal);
 
+  /// Whether `-name` selects the entry to update, instead of renaming it.
+  protected boolean selectsByName() {
+    return false;
+  }
+
+  private boolean changesNothing(String flag) {
+    return flag.matches("id|accessor-id|format|meta|merge-.*")
+        || (flag.equals("name") && selectsByName());
+  }
+
   /// Processes the stored entry, and returns it as it is to be printed.
   protected JsonObject afterWrite(JsonObject stored) {
     return stored;
@@ -53,6 +63,9 @@ public abstract class AclWriteCommand extends AclCommand {
         terminal.usage(shortHelp());
       }
       return ExitCode.FAILED;
+    }
+    if (!creates && !flags.hasOptionBeside(this::changesNothing)) {
+      return terminal.fail("Nothing to update: add an option such as -description; -h lists them");
     }
     sent = entry(client, terminal);
     String path = creates ? kind.path() : kind.path(kind.id(sent));

@@ -96,6 +96,11 @@ public final class PolicyWrite extends AclWriteCommand {
   }
 
   @Override
+  protected boolean selectsByName() {
+    return update != null && !update.hasId();
+  }
+
+  @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject policy = update == null ? new JsonObject() : update.base(client, name.text());
     name.copyTo(policy, "Name");

@@ -9,9 +9,8 @@ import org.consulkv.cli.services.HclReader;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonObject;
 
-/// `consul acl token update`. As in Consul, the flags replace all policies, roles and identities of
-/// the token, even if none is given; with `-merge-…` they are added. A command with a flag that
-/// Consul 1.10 lacks keeps the kinds of links that it does not name.
+/// `consul acl token update`. As in Consul, the flags replace the token's links of their kind; with
+/// `-merge-…` they are added. Unlike in Consul 1.10, the other kinds stay.
 public final class TokenUpdate extends AclWriteCommand {
   private final GrantFlags grants;
   private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
@@ -26,6 +25,8 @@ public final class TokenUpdate extends AclWriteCommand {
   private final Flag mergeNodes =
       flags.toggle(
           "merge-node-identities", "Adds to its node identities instead of replacing them");
+  private final Flag noMerge =
+      flags.toggle("no-merge", "Clears the description and the links that you do not specify");
   private final Flag upgrade =
       flags.toggle("upgrade-legacy", "Clears the embedded rules of a legacy token");
   private final LinkFlags appendFlags =
@@ -58,9 +59,8 @@ public final class TokenUpdate extends AclWriteCommand {
         replace those of the same kind. To add to them, use the -append or -merge
         options.
 
-        With -id, the kinds that you do not specify are removed from the token. They
-        stay if you use -accessor-id, an -append option or an option for templated
-        policies.
+        What you do not specify stays, unless you add -no-merge. A -merge option keeps
+        its kind even then.
         """,
         "consul acl token update -accessor-id=5f1c -append-policy-name=metrics");
   }
@@ -73,37 +73,29 @@ public final class TokenUpdate extends AclWriteCommand {
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject token = kind.read(client, accessor.find(client));
+    if (noMerge.isOn()) {
+      token.put("Description", "").put("TemplatedPolicies", List.of());
+    }
     description.copyTo(token, "Description");
     if (upgrade.isOn()) {
       token.put("Rules", "");
     }
-    update(token, "Policies", mergePolicies, client, terminal);
-    update(token, "Roles", mergeRoles, client, terminal);
-    update(token, "ServiceIdentities", mergeServices, client, terminal);
-    update(token, "NodeIdentities", mergeNodes, client, terminal);
+    update(token, "Policies", mergePolicies, client);
+    update(token, "Roles", mergeRoles, client);
+    update(token, "ServiceIdentities", mergeServices, client);
+    update(token, "NodeIdentities", mergeNodes, client);
     grants.addTemplates(token);
     return token;
   }
 
-  private void update(
-      JsonObject token, String field, Flag merge, Client client, Terminal terminal) {
+  private void update(JsonObject token, String field, Flag merge, Client client) {
     List<JsonObject> given = grants.links.of(field, client);
     List<JsonObject> appended = appendFlags.of(field, client);
     if (!given.isEmpty() && !appended.isEmpty()) {
       throw new CommandError("Cannot both set and append to the token's " + field);
     }
-    boolean keeps = merge.isOn() || (given.isEmpty() && keepsUnnamedLinks());
-    if (!keeps && given.isEmpty() && !JsonObject.objectsOf(token.find(field)).isEmpty()) {
-      terminal.error(
-          "Warning: removing the token's " + field + "; -" + merge.name() + " would keep them");
-    }
-    GrantFlags.set(token, field, given, keeps);
+    boolean replaces = !given.isEmpty() || (noMerge.isOn() && appended.isEmpty());
+    GrantFlags.set(token, field, given, merge.isOn() || !replaces);
     GrantFlags.set(token, field, appended, true);
-  }
-
-  private boolean keepsUnnamedLinks() {
-    return flags.given().stream()
-        .anyMatch(given ->
-            given.flag().name().matches("accessor-id|append-.*|.*templated-policy(-file)?"));
   }
 }

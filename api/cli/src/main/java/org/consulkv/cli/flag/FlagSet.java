@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -172,6 +173,15 @@ public final class FlagSet {
       values.add(each.value);
     }
     return values;
+  }
+
+  /// Whether the command line has an option of the command itself beside these. A switch that is
+  /// off does not count, unless "off" is a value to store.
+  public boolean hasOptionBeside(Predicate<String> names) {
+    return given.stream()
+        .map(Given::flag)
+        .filter(flag -> !flag.section().equals(COMMON) && !names.test(flag.name()))
+        .anyMatch(flag -> flag.kind() != FlagKind.SWITCH || flag.isOn());
   }
 
   /// Returns the names of the flags from the command line that the command has not used so far.

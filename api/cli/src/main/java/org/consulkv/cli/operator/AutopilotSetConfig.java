@@ -79,6 +79,9 @@ public final class AutopilotSetConfig extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (!flags.hasOptionBeside(_ -> false)) {
+      return terminal.fail("Nothing to update: add an option such as -min-quorum; -h lists them");
+    }
     JsonObject config = client.get("/v1/operator/autopilot/configuration").sendOk().object();
     cleanupDeadServers.copyTo(config, "CleanupDeadServers");
     disableUpgradeMigration.copyTo(config, "DisableUpgradeMigration");

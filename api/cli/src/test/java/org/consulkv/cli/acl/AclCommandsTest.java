@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
@@ -200,14 +202,61 @@ class AclCommandsTest {
         .contains("\"Policies\":[{\"ID\":\"1\"},{\"Name\":\"n\"}]");
   }
 
-  @Test
-  void warnsBeforeItRemovesLinksThatWereNotNamed() {
+  private void aTokenHasEveryKindOfLink() {
     agent
-        .on("GET /v1/acl/token/" + ID, 200, "{\"AccessorID\":\"a\",\"Roles\":[{\"ID\":\"1\"}]}")
+        .on(
+            "GET /v1/acl/token/" + ID,
+            200,
+            """
+            {"AccessorID":"a","Description":"old-text","Policies":[{"ID":"old-policy"}],\
+            "Roles":[{"ID":"old-role"}],"ServiceIdentities":[{"ServiceName":"old-service"}],\
+            "NodeIdentities":[{"NodeName":"old-node"}],\
+            "TemplatedPolicies":[{"TemplateName":"old-template"}]}\
+            """)
         .on("PUT /v1/acl/token/a", 200, "{}");
-    assertThat(shell.run("acl", "token", "update", "-id", ID, "-description=d")).isZero();
-    assertThat(shell.err())
-        .isEqualTo("Warning: removing the token's Roles; -merge-roles would keep them\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-description=new, old-policy old-role old-service old-node old-template",
+    "-policy-name=new, old-text old-role old-service old-node old-template",
+    "-node-identity=new:dc1, old-text old-policy old-role old-service old-template",
+    "-no-merge -policy-name=new, ''",
+    "-no-merge -merge-roles -append-policy-name=new, old-policy old-role"
+  })
+  void anUpdateOfATokenKeepsWhatItDoesNotNameUnlessToldOtherwise(String options, String kept) {
+    aTokenHasEveryKindOfLink();
+    assertThat(shell.run(("acl token update -id=" + ID + " " + options).split(" "))).isZero();
+    assertThat(shell.err()).isEmpty();
+    String sent = agent.requests().getLast();
+    assertThat(sent).contains("new");
+    assertThat(Pattern.compile("old-\\w+").matcher(sent).results().map(MatchResult::group))
+        .containsExactly(kept.isEmpty() ? new String[0] : kept.split(" "));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "acl token update -id=" + ID,
+        "acl token update -accessor-id=" + ID + " -merge-policies -meta -format=json -token=t",
+        "acl token update -id=" + ID + " -upgrade-legacy=false",
+        "acl policy update -name=p",
+        "acl policy update -id=" + ID + " -no-merge=false",
+        "acl role update -id=" + ID,
+        "operator autopilot set-config"
+      })
+  void refusesAnUpdateThatNamesNoChange(String command) {
+    assertThat(shell.run(command.split(" "))).isOne();
+    assertThat(shell.err()).contains("Nothing to update");
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"policy", "role"})
+  void aNameBesideAnIdIsAChange(String kind) {
+    agent.otherwise(200, "{\"ID\":\"" + ID + "\",\"Name\":\"old\"}");
+    assertThat(shell.run("acl", kind, "update", "-id=" + ID, "-name=new")).isZero();
+    assertThat(agent.requests().getLast()).startsWith("PUT").contains("\"Name\":\"new\"");
   }
 
   @Test

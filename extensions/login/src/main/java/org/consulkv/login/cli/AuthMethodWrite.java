@@ -82,6 +82,11 @@ final class AuthMethodWrite extends AclWriteCommand {
   }
 
   @Override
+  protected boolean selectsByName() {
+    return true;
+  }
+
+  @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject method = creates ? new JsonObject() : kind.read(client, name.text());
     if (noMerge.isOn()) {

@@ -9,6 +9,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.server.security.acl.PolicyTemplate;
 import org.jspecify.annotations.Nullable;
 
 /// `consul acl binding-rule create` and `update`.
@@ -91,9 +92,14 @@ final class BindingRuleWrite extends AclWriteCommand {
     bindType.copyTo(rule, "BindType");
     bindName.copyTo(rule, "BindName");
     selector.copyTo(rule, "Selector");
-    if (variables.isSet() || (rule.has("BindVars") && (bindType.isSet() || bindName.isSet()))) {
+    if (variables.isSet() || (rule.has("BindVars") && !takesVariable(rule))) {
       rule.put("BindVars", GrantFlags.variables(variables, '='));
     }
     return rule;
+  }
+
+  private static boolean takesVariable(JsonObject rule) {
+    return rule.text("BindType").equals("templated-policy")
+        && PolicyTemplate.find(rule.text("BindName")).map(PolicyTemplate::needsName).orElse(true);
   }
 }
