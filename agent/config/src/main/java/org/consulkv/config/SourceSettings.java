@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.State;
+import org.consulkv.config.source.ConfigValues;
 import org.consulkv.config.source.Host;
 import org.consulkv.config.source.Settings;
 import org.consulkv.config.source.Settings.Setting;
@@ -61,6 +63,22 @@ public final class SourceSettings {
         .filter(path -> !Objects.equals(before.get(path), after.get(path)))
         .distinct()
         .sorted()
+        .toList();
+  }
+
+  /// Returns those of [#changedIn] that are security settings, and whose new value would make a
+  /// difference: stating a default, or removing a secret that the agent has stored, makes none.
+  public List<String> securityChangesIn(SourceSettings newer) {
+    var before = new ConfigValues(settings, input.dev());
+    var after = new ConfigValues(newer.settings, input.dev());
+    return changedIn(newer).stream()
+        .filter(path -> {
+          KeySpec spec = Objects.requireNonNull(KeySchema.CONSUL.paths().get(path));
+          Object value = withoutOrigins(after.value(path));
+          return spec.failsReload()
+              && !value.equals(withoutOrigins(before.value(path)))
+              && !(spec.isInitialSecret() && value.equals(""));
+        })
         .toList();
   }
 

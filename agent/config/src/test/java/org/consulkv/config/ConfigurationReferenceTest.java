@@ -76,8 +76,10 @@ class ConfigurationReferenceTest {
       `consul reload`, SIGHUP and `PUT /v1/agent/reload` read the same sources again, and apply the keys that have "yes" in
       the column "reload". Keys with "no" keep their values until a restart. If you have set, changed or removed such a
       key since the start, or one with "DNS only", each reload logs the warning `changed configuration keys need a restart of
-      the agent` with their names. If a file is invalid, or a key with "fails" has changed, the reload fails and changes
-      nothing.
+      the agent` with their names.
+
+      Keys with "fails" are security settings that need a restart. If one has changed, or a file is invalid, the reload fails
+      and changes nothing. You may remove a secret with "fails if new", or set `encrypt` to a key that is in the keyring.
       """;
 
   private final StringBuilder page = new StringBuilder(INTRODUCTION);

@@ -106,7 +106,7 @@ class KeyDescriptionsTest {
         key -> {
           LoadedConfig running = check(Role.CLIENT, context(key, ""));
           LoadedConfig newer = check(Role.CLIENT, setting(key, KeyExamples.value(key.path())));
-          LoadedConfig expected = key.reload().equals("no") ? running : newer;
+          LoadedConfig expected = key.reload().matches("no|fails.*") ? running : newer;
           assertThat(running.reloaded(newer).config()).isEqualTo(expected.config());
           assertThat(running.reloaded(newer).debugValues()).isEqualTo(expected.debugValues());
           assertThat(running.reloaded(newer).reloaded(running).config())
@@ -117,14 +117,29 @@ class KeyDescriptionsTest {
   @TestFactory
   Stream<DynamicTest> aChangedKeyIsReportedUnlessAReloadAppliesItFully() {
     return forKeys(
-        key -> key.list() == null && !key.reload().equals("fails"),
+        key -> key.list() == null,
         key -> {
           String changed = setting(key, KeyExamples.value(key.path()));
           List<String> reported =
-              List.of("no", "DNS only").contains(key.reload()) ? List.of(key.path()) : List.of();
+              key.reload().matches("no|DNS only|fails.*") ? List.of(key.path()) : List.of();
           assertThat(changedKeys(context(key, ""), changed)).isEqualTo(reported);
           assertThat(changedKeys(changed, context(key, ""))).isEqualTo(reported);
           assertThat(changedKeys(changed, "\n\n" + changed)).as("in another line").isEmpty();
+        });
+  }
+
+  @TestFactory
+  Stream<DynamicTest> exactlyTheKeysThatSaySoFailAReload() {
+    return forKeys(
+        key -> key.list() == null,
+        key -> {
+          SourceSettings unset = check(Role.CLIENT, context(key, "")).sources();
+          SourceSettings set =
+              check(Role.CLIENT, setting(key, KeyExamples.value(key.path()))).sources();
+          assertThat(unset.securityChangesIn(set))
+              .isEqualTo(key.reload().startsWith("fails") ? List.of(key.path()) : List.of());
+          assertThat(set.securityChangesIn(unset))
+              .isEqualTo(key.reload().equals("fails") ? List.of(key.path()) : List.of());
         });
   }
 

@@ -92,8 +92,8 @@ class KeySchemaTest {
   @Test
   void declaresOnlyReloadsThatTheReferenceExplains() {
     assertThat(KeySchema.CONSUL.paths().values())
-        .filteredOn(KeySpec::isReloaded)
+        .filteredOn(spec -> spec.attribute("reload") != null)
         .map(spec -> spec.attribute("reload"))
-        .isSubsetOf("yes", "next certificate", "DNS only", "fails");
+        .isSubsetOf("yes", "next certificate", "DNS only", "fails", "fails if new");
   }
 }

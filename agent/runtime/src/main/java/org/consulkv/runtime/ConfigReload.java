@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
@@ -26,10 +27,21 @@ final class ConfigReload {
   private final SourceSettings started;
   private final Supplier<LoadedConfig> reader;
   private final LocalServices local;
+  private final Predicate<String> hasGossipKey;
   private final List<Function<AgentConfig, Runnable>> preparations = new CopyOnWriteArrayList<>();
 
-  ConfigReload(SourceSettings started, Supplier<LoadedConfig> reader, LocalServices local) {
+  /// The sources of the last reload that succeeded.
+  private volatile SourceSettings accepted;
+
+  /// @param hasGossipKey whether the agent's keyring has a key, in Base64
+  ConfigReload(
+      SourceSettings started,
+      Supplier<LoadedConfig> reader,
+      LocalServices local,
+      Predicate<String> hasGossipKey) {
+    this.hasGossipKey = hasGossipKey;
     this.started = started;
+    accepted = started;
     this.reader = reader;
     this.local = local;
   }
@@ -47,6 +59,7 @@ final class ConfigReload {
     try {
       LoadedConfig loaded = reader.get();
       loaded.warnings().forEach(LOG::warn);
+      requireSameSecurity(loaded);
       LoadedConfig applied = current.reloaded(loaded);
       AgentConfig newer = applied.config();
       if (automatic) {
@@ -56,6 +69,7 @@ final class ConfigReload {
       preparations.forEach(preparation -> steps.add(preparation.apply(newer)));
       local.reload(newer); // the last step that may fail
       steps.forEach(Runnable::run);
+      accepted = loaded.sources();
       LOG.info("configuration reloaded");
       List<String> pending = started.changedIn(loaded.sources());
       if (!pending.isEmpty()) {
@@ -67,6 +81,27 @@ final class ConfigReload {
     } catch (ConfigException | AgentException e) {
       LOG.atError().addKeyValue("error", e.getMessage()).log("Failed to reload configs");
       throw new AgentException(e.getMessage() == null ? "" : e.getMessage(), e);
+    }
+  }
+
+  /// An operator who sees a reload succeed relies on the protections that the files describe.
+  private void requireSameSecurity(LoadedConfig loaded) {
+    List<String> keys = new ArrayList<>(started.securityChangesIn(loaded.sources()));
+    // A gossip key that a reload has accepted may have left the keyring since.
+    keys.retainAll(accepted.securityChangesIn(loaded.sources()));
+    String advice = "; restart the agent, or undo the change and reload again";
+    if (keys.contains("encrypt")) {
+      if (hasGossipKey.test(loaded.config().gossip().encrypt().key())) {
+        keys.remove("encrypt"); // the files follow a rotation
+      } else {
+        advice += ". To replace a gossip key, run \"consul keyring -install\" first";
+      }
+    }
+    if (!keys.isEmpty()) {
+      throw new AgentException(
+          "a reload cannot apply these security settings, so it changed nothing: "
+              + String.join(", ", keys)
+              + advice);
     }
   }
 

@@ -189,7 +189,8 @@ public final class RunningAgent implements Agent {
     views =
         Views.start(config, dependencies, node.operations(), cluster::size, local.state(), metrics);
     viewPersistence = new ViewPersistence(config, dependencies, views);
-    configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
+    configReload =
+        new ConfigReload(loaded.sources(), dependencies.reloaded(), local, cluster::hasKey);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
     configReload.add(newer -> () -> metrics.reload(newer.telemetry()));

@@ -26,6 +26,7 @@ import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.limits.process.ProcessResources;
 import org.consulkv.membership.Member;
+import org.consulkv.membership.pool.KeyringOperations.KeyringRequest;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -174,7 +176,7 @@ class RunningAgentTest {
 
   @Test
   void namesTheChangedKeysThatNeedARestartAtEachReload() {
-    services = "enable_script_checks = true ";
+    services = "disable_coordinates = true ";
     Logger logger = (Logger) LoggerFactory.getLogger("agent");
     var logged = new ListAppender<ILoggingEvent>();
     try (RunningAgent agent = start()) {
@@ -182,19 +184,87 @@ class RunningAgentTest {
       logger.addAppender(logged);
       logLevel = "warn";
       agent.reload();
-      services = "enable_script_checks = false acl { tokens { initial_management = \"secret\" } } ";
+      services = "disable_coordinates = false domain = \"other\" ";
       agent.reload();
       agent.reload();
-      services = "enable_script_checks = true ";
+      services = "disable_coordinates = true ";
       agent.reload();
     } finally {
       logger.detachAppender(logged);
     }
-    String keys = "[keys=\"acl.tokens.initial_management,enable_script_checks\"]";
+    String keys = "[keys=\"disable_coordinates,domain\"]";
     assertThat(logged.list)
         .filteredOn(event -> event.getMessage().contains("need a restart"))
         .map(event -> event.getLevel() + " " + event.getKeyValuePairs())
         .containsExactly("WARN " + keys, "WARN " + keys);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          acl.default_policy | acl { enabled = true } | acl { enabled = true default_policy = "deny" }
+          acl.enabled | '' | acl { enabled = true }
+          acl.tokens.initial_management | '' | acl { tokens { initial_management = "s3cret" } }
+          enable_script_checks | enable_script_checks = true | ''
+          http_config.block_endpoints | '' | http_config { block_endpoints = ["/v1/kv"] }
+          ports.http | '' | ports { http = -1 }
+          encrypt | '' | encrypt = "s3cretAAAAAAAAAAAAAAAA=="
+          encrypt | encrypt = "AAAAAAAAAAAAAAAAAAAAAA==" | encrypt = "s3cretAAAAAAAAAAAAAAAA=="
+          """)
+  void failsAReloadThatCannotApplyASecuritySetting(String key, String before, String after) {
+    services = before + " ";
+    try (RunningAgent agent = start()) {
+      logLevel = "warn";
+      services = after + " ";
+      assertThatThrownBy(agent::reload)
+          .isInstanceOf(AgentException.class)
+          .hasMessageContainingAll(key, "restart")
+          .hasMessageNotContaining("s3cret");
+      assertThatThrownBy(agent::reloadAutomatically).hasMessageContaining(key);
+      assertThat(agent.config().log().level()).isEqualTo(LogLevel.INFO);
+
+      services = before + " ";
+      agent.reload();
+      assertThat(agent.config().log().level()).isEqualTo(LogLevel.WARN);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          '' | enable_script_checks = false acl { default_policy = "allow" }
+          acl { tokens { initial_management = "secret" } } | ''
+          encrypt = "AAAAAAAAAAAAAAAAAAAAAA==" | ''
+          """)
+  void reloadsAfterADefaultWasSpelledOutOrASecretWasRemoved(String before, String after) {
+    services = before + " ";
+    try (RunningAgent agent = start()) {
+      logLevel = "warn";
+      services = after + " ";
+      agent.reload();
+      assertThat(agent.config().log().level()).isEqualTo(LogLevel.WARN);
+    }
+  }
+
+  @Test
+  void reloadsAfterTheGossipKeyWasRotated() {
+    String key = "BBBBBBBBBBBBBBBBBBBBBA==";
+    services = "encrypt = \"AAAAAAAAAAAAAAAAAAAAAA==\" ";
+    try (RunningAgent agent = start()) {
+      var install = new KeyringRequest(KeyringRequest.KeyringAction.INSTALL, key, 0, false, "");
+      assertThat(agent.keyrings().runOrFail(install).join()).isNotEmpty();
+      logLevel = "warn";
+      services = "encrypt = \"" + key + "\" ";
+      agent.reload();
+      var remove = new KeyringRequest(KeyringRequest.KeyringAction.REMOVE, key, 0, false, "");
+      assertThat(agent.keyrings().runOrFail(remove).join()).isNotEmpty();
+      agent.reload();
+      assertThat(agent.config().log().level()).isEqualTo(LogLevel.WARN);
+    }
   }
 
   @Test

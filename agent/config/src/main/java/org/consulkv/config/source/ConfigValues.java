@@ -183,6 +183,11 @@ public final class ConfigValues {
     return HashTables.copyOf(requestedPaths);
   }
 
+  /// Returns the value of a key of any type, or its default.
+  public Object value(String path) {
+    return value(path, spec(path).kind());
+  }
+
   private Object value(String path, Kind kind) {
     Object set = find(path, kind);
     return set == null ? defaultValue(path) : set;

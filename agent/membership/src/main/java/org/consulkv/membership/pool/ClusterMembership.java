@@ -21,6 +21,7 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.DataDirectory;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.gossip.net.GossipPool;
+import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.wire.KeyMismatchException;
@@ -499,6 +500,11 @@ public final class ClusterMembership implements AutoCloseable {
   /// Whether this agent is a member of the WAN pool.
   public boolean isInWan() {
     return wan.isPresent();
+  }
+
+  /// Whether this agent's keyring for the LAN has a key, which must be valid Base64.
+  public boolean hasKey(String key) {
+    return lan.keyring().keys().contains(Keyring.decoded(key));
   }
 
   /// Lists or changes the keyrings of all members of a pool. The future does not fail.

@@ -63,7 +63,14 @@ public final class KeyringFile {
   ///
   /// @throws AgentException if the file cannot be read or written
   Keyring load(String configured) {
-    return load(configured, Runnable::run);
+    Keyring keys = load(configured, Runnable::run);
+    latest = keys;
+    return keys;
+  }
+
+  /// The keys that were loaded or changed last.
+  Keyring latest() {
+    return latest;
   }
 
   private Keyring load(String configured, Executor logging) {

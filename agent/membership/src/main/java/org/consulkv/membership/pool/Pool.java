@@ -58,7 +58,7 @@ final class Pool implements AutoCloseable {
   private final String label;
   private final PoolConfig config;
   private final Member self;
-  private final boolean encrypted;
+  private final Supplier<Keyring> keyring;
   private final CompletableFuture<GossipPool> started;
   private Map<String, String> tags;
 
@@ -66,10 +66,10 @@ final class Pool implements AutoCloseable {
       String label,
       PoolConfig config,
       Member self,
-      boolean encrypted,
+      Supplier<Keyring> keyring,
       CompletableFuture<GossipPool> started) {
     this.label = label;
-    this.encrypted = encrypted;
+    this.keyring = keyring;
     this.config = config;
     this.self = self;
     this.started = started;
@@ -93,6 +93,7 @@ final class Pool implements AutoCloseable {
     PoolMetrics meters = new PoolMetrics(metrics, network);
     Optional<Path> directory = parts.identity().directory().map(DataDirectory::path);
     KeyringFile keys = KeyringFile.of(config.gossip().encrypt(), directory, inWan);
+    Keyring _ = keys.load(config.gossip().encrypt().key());
     Pool pool =
         start(
             Ascii.upper(network),
@@ -105,7 +106,7 @@ final class Pool implements AutoCloseable {
                 directory,
                 new PoolAdmission(config, inWan, binding),
                 inWan),
-            keys.load(config.gossip().encrypt().key()),
+            keys::latest,
             parts.resources().blocking(),
             parts.randomSource(),
             new PoolListener() {
@@ -140,7 +141,7 @@ final class Pool implements AutoCloseable {
       String label,
       AgentNetwork sockets,
       PoolConfig config,
-      Keyring keyring,
+      Supplier<Keyring> keyring,
       Executor mayBlock,
       RandomSource randomSource,
       PoolListener listener) {
@@ -155,14 +156,14 @@ final class Pool implements AutoCloseable {
     CompletableFuture<GossipPool> started = new CompletableFuture<>();
     mayBlock.execute(() -> {
       try {
-        GossipPool pool = sockets.pool(config, keyring, randomSource, listener);
+        GossipPool pool = sockets.pool(config, keyring.get(), randomSource, listener);
         var _ = pool.setAckPayload(RunningMember.NO_KEY);
         started.complete(pool);
       } catch (IOException | RuntimeException | Error e) {
         started.completeExceptionally(e);
       }
     });
-    return new Pool(label, config, self, !keyring.isEmpty(), started);
+    return new Pool(label, config, self, keyring, started);
   }
 
   /// Waits until the pool has started.
@@ -233,7 +234,11 @@ final class Pool implements AutoCloseable {
 
   /// The statistics for `consul info`; empty before the pool has started.
   SortedMap<String, String> stats() {
-    return running().map(pool -> PoolStats.of(pool, encrypted)).orElseGet(TreeMap::new);
+    return running().map(pool -> PoolStats.of(pool, !keyring().isEmpty())).orElseGet(TreeMap::new);
+  }
+
+  Keyring keyring() {
+    return keyring.get();
   }
 
   /// How unhealthy this agent considers itself in the pool; 0 is healthy.

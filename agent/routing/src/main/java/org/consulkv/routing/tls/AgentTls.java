@@ -22,7 +22,6 @@ import org.consulkv.rpc.RpcTls;
 /// Threading: thread-safe; its own lock orders the changes.
 public final class AgentTls {
   private final AutoCertificate automatic = new AutoCertificate();
-  private final boolean requestsCertificate;
   private final CompletableFuture<Void> firstCertificate = new CompletableFuture<>();
   private volatile Supplier<Optional<String>> builtInRoot = Optional::empty;
   private volatile Predicate<List<X509Certificate>> consulAgents = _ -> false;
@@ -34,7 +33,6 @@ public final class AgentTls {
 
   /// @throws AgentException if a file cannot be used
   public AgentTls(AgentConfig config) {
-    requestsCertificate = config.rpcTls().autoEncrypt().tls();
     prepare(config).run();
   }
 
@@ -44,9 +42,6 @@ public final class AgentTls {
   /// @throws AgentException if a file or setting cannot be used
   public Runnable prepare(AgentConfig config) {
     RpcTlsConfig rpc = config.rpcTls();
-    if (rpc.autoEncrypt().tls() != requestsCertificate) {
-      throw new AgentException("changing auto_encrypt.tls requires a restart");
-    }
     boolean used =
         rpc.certificates().hasCertificate() || rpc.verifyOutgoing() || config.checks().agentTls();
     Optional<RpcCertificates> read =

@@ -21,7 +21,8 @@ public final class Reload extends OneAgentCommand {
         "Reloads the agent's configuration",
         """
         This is equivalent to SIGHUP. Settings that a reload does not apply keep their
-        values until the agent restarts; its log names those that have changed.
+        values until the agent restarts; its log names those that have changed. If one
+        is a security setting, the reload fails and changes nothing.
         """,
         "consul reload");
   }

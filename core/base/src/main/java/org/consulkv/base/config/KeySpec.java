@@ -80,7 +80,17 @@ public record KeySpec(
 
   /// Whether a reload takes a new value.
   public boolean isReloaded() {
-    return attribute("reload") != null;
+    return attribute("reload") != null && !failsReload();
+  }
+
+  /// Whether this is a security setting that a reload can neither apply nor ignore.
+  public boolean failsReload() {
+    return "fails".equals(attribute("reload")) || isInitialSecret();
+  }
+
+  /// Whether the agent stores the key's secret at its start, so that the key may then be removed.
+  public boolean isInitialSecret() {
+    return "fails if new".equals(attribute("reload"));
   }
 
   /// Whether a new value has its full effect only after a restart.
