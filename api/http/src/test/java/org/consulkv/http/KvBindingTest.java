@@ -104,6 +104,19 @@ class KvBindingTest {
   }
 
   @Test
+  void showsAReaderOfTheKeyNoQueryOfItsCheck() {
+    put("/v1/kv/k?http=https://h/ready%3Fapi_key=secret", "v");
+    String reader =
+        api.token("key_prefix \"\" { policy = \"read\" } node_prefix \"\" { policy = \"read\" }");
+
+    for (String path : List.of("/v1/kv/k?details", "/v1/kv-health/k")) {
+      assertThat(api.send(reader, "GET", path, "").text())
+          .contains("https://h/ready?...")
+          .doesNotContain("secret");
+    }
+  }
+
+  @Test
   void setsTheFieldsOfTheOwnCheckFromParameters() {
     put(
         "/v1/kv/k?http=https://me:secret@h/ready&timeout=2s&tls-skip-verify&expect-status=200,204"

@@ -24,9 +24,6 @@ public record Answer(int status, String body, Duration retryAfter) {
   private static final int SHOWN_CHARS = 200;
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(1);
 
-  /// Shorter parts of a URL are ordinary words, such as `api` and `hooks`.
-  private static final int MIN_SECRET_CHARS = 6;
-
   public static Answer read(Response response, Instant now) {
     String text = withoutSecrets(start(response), response.request());
     String line = text.replaceAll("<[^<>]*>", " ").replaceAll("[\\p{C}\\p{Z}]+", " ").strip();
@@ -77,7 +74,7 @@ public record Answer(int status, String body, Duration retryAfter) {
     List<String> secrets =
         Stream.concat(Stream.of(target), credentials)
             .flatMap(it -> Stream.of(it.split("%\\p{XDigit}{2}|[^\\w-]")))
-            .filter(it -> it.length() >= MIN_SECRET_CHARS)
+            .filter(it -> it.length() >= SecretUrls.MIN_SECRET_CHARS)
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
     String text = SecretUrls.redact(target.length() > 1 ? body.replace(target, "/...") : body);

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.base.text.Splitter;
 
 /// The URL of an HTTP check, parsed as leniently as by Go's clients: characters that are invalid in
@@ -26,7 +27,7 @@ public record HttpTarget(
       return of(url);
     } catch (MalformedUrlException e) {
       throw new IllegalArgumentException(
-          "parse \"" + withoutPassword(url) + "\": " + e.getMessage(), e);
+          "parse \"" + SecretUrls.withoutCredentials(url) + "\": " + e.getMessage(), e);
     }
   }
 
@@ -38,7 +39,11 @@ public record HttpTarget(
       return of(absolute(withoutFragment(location)));
     } catch (MalformedUrlException e) {
       throw new IllegalArgumentException(
-          "failed to parse Location header \"" + location + "\": " + e.getMessage(), e);
+          "failed to parse Location header \""
+              + SecretUrls.withoutCredentials(location)
+              + "\": "
+              + e.getMessage(),
+          e);
     }
   }
 
@@ -103,11 +108,6 @@ public record HttpTarget(
     String host = authority.substring(at + 1);
     String userInfo = at < 0 ? "" : authority.substring(0, at);
     return new HttpTarget(tls, hostPort(host, tls), host, path, query, userInfo);
-  }
-
-  /// The URL for the output of a check, which everybody who may discover the service can read.
-  public static String withoutPassword(String url) {
-    return url.indexOf('@') < 0 ? url : url.replaceFirst("^([^/]*//[^/?#:]*):[^/?#]*@", "$1:***@");
   }
 
   private static String withoutFragment(String url) {

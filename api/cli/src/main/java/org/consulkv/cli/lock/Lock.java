@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.LockSessionNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
@@ -137,7 +138,7 @@ public final class Lock extends ClientCommand {
             prefix,
             shell.isOn() ? throughShell(words, terminal) : words,
             holders.number(),
-            name.isSet() ? name.text() : "Consul lock for '" + program + "' at '" + prefix + "'",
+            name.isSet() ? name.text() : LockSessionNames.of(program, prefix),
             (limit.isSet() ? limit : timeout).duration(),
             monitorRetry.number(),
             agentless.isOn(),

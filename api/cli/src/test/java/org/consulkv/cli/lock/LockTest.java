@@ -81,6 +81,13 @@ class LockTest {
   }
 
   @Test
+  void namesTheSessionWithoutAVariableThatTheCommandSets() {
+    lockIsFree();
+    assertThat(shell.run("lock", "job", "PASSWORD=secret", "true")).isZero();
+    assertThat(agent.requests().getFirst()).contains("{\"Name\":\"Consul lock at 'job'\",");
+  }
+
+  @Test
   void runsTheProgramWhileTheLockIsHeld() {
     lockIsFree();
     Path ran = folder.resolve("ran");
@@ -88,10 +95,8 @@ class LockTest {
     assertThat(ran).exists();
     assertThat(agent.requests())
         .startsWith(
-            "PUT /v1/session/create {\"Name\":\"Consul lock for 'test $CONSUL_LOCK_HELD = true"
-                + " \\u0026\\u0026 touch "
-                + ran
-                + "' at 'job'\",\"TTL\":\"15s\",\"LockDelay\":\"15s\",\"Behavior\":\"release\"}",
+            "PUT /v1/session/create {\"Name\":\"Consul lock for 'test' at"
+                + " 'job'\",\"TTL\":\"15s\",\"LockDelay\":\"15s\",\"Behavior\":\"release\"}",
             READ,
             ACQUIRE)
         .contains(RELEASE, "PUT /v1/session/destroy/s1");

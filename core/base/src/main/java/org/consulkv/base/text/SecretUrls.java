@@ -2,17 +2,49 @@ package org.consulkv.base.text;
 
 import java.util.regex.Pattern;
 
-/// Keeps the URLs of webhooks out of messages. The path of such a URL is its password.
+/// Keeps the secrets in URLs out of messages. The user name, password and query of any URL may be
+/// secret, and so is the path of a webhook.
 public final class SecretUrls {
   private static final Pattern WELL_FORMED =
       Pattern.compile(
           "(?s)https?://([^/?#]*@)?(\\[[^\\]/]+]|[^/?#:@\\s]+)(:[0-9]{0,5})?([/?#].*)?");
+
+  private static final Pattern USER = Pattern.compile("^([^/?#]*//)?[^/?#]*@");
+  private static final Pattern USER_IN_TEXT = Pattern.compile("://[^\\s/?]{0,2048}@");
+  private static final Pattern QUERY_IN_TEXT = Pattern.compile("\\?[^\\s\"]*[^\\s\":]");
+
+  /// Shorter parts of a URL are ordinary words and numbers, such as `api` and `true`.
+  public static final int MIN_SECRET_CHARS = 6;
 
   private SecretUrls() {}
 
   /// Whether it has the scheme `http` or `https`, a host, and a numeric port if any.
   public static boolean isWellFormed(String url) {
     return WELL_FORMED.matcher(url).matches();
+  }
+
+  /// Returns a URL, which may be malformed, without its user name, password, query and fragment.
+  public static String withoutCredentials(String url) {
+    return USER.matcher(url).replaceFirst("$1").replaceFirst("(?s)([?#]).+", "$1...");
+  }
+
+  /// Removes the user name, password and query of each URL in a text.
+  public static String withoutCredentialsIn(String text) {
+    return QUERY_IN_TEXT.matcher(USER_IN_TEXT.matcher(text).replaceAll("://")).replaceAll("?...");
+  }
+
+  /// Removes the longer values of a URL's query where a text, such as an error page, quotes them as
+  /// `name=value`.
+  public static String withoutParametersOf(String url, String text) {
+    int query = url.indexOf('?');
+    String result = text;
+    for (String parameter : Splitter.split(query < 0 ? "" : url.substring(query + 1), '&')) {
+      int value = parameter.indexOf('=') + 1;
+      if (value > 1 && parameter.length() - value >= MIN_SECRET_CHARS) {
+        result = result.replace(parameter, parameter.substring(0, value) + "...");
+      }
+    }
+    return result;
   }
 
   /// Leaves only the scheme, the host and the port of each URL in a text.

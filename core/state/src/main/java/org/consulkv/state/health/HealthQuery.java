@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -138,7 +139,8 @@ public final class HealthQuery {
         view.first(BindingTables.OUTPUT_ID, key, keyWatches())
             .map(OwnOutput::output)
             .orElse(state.missing() ? "The check has no result yet" : "");
-    return new CheckReport(state, "", own.type(), own.target(), own.definition(), output);
+    String target = SecretUrls.withoutCredentials(own.target());
+    return new CheckReport(state, "", own.type(), target, own.definition(), output);
   }
 
   private CheckReport catalogCheck(CheckState state) {

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.checks.definition.HttpExpectations;
 import org.consulkv.checks.definition.HttpTarget;
 import org.consulkv.checks.definition.Probe;
@@ -39,6 +40,10 @@ public final class HttpProber implements Prober {
   private final HttpExpectations expected;
   private final Clock clock;
   private final String method;
+
+  /// For the output, which everybody who may discover the service can read.
+  private final String shownUrl;
+
   private final int outputLimit;
 
   public HttpProber(ProbeNetwork network, Probe probe, Clock clock, int outputLimit) {
@@ -48,6 +53,7 @@ public final class HttpProber implements Prober {
     expected = probe.expectations();
     this.outputLimit = outputLimit;
     method = probe.method().isEmpty() ? "GET" : probe.method();
+    shownUrl = SecretUrls.withoutCredentials(probe.url());
   }
 
   @Override
@@ -68,8 +74,7 @@ public final class HttpProber implements Prober {
 
   private CheckResult failure(String reason) {
     String verb = method.substring(0, 1) + Ascii.lower(method.substring(1));
-    return CheckResult.critical(
-        verb + " \"" + HttpTarget.withoutPassword(probe.url()) + "\": " + reason);
+    return CheckResult.critical(verb + " \"" + shownUrl + "\": " + reason);
   }
 
   /// @param problem shown after the status line
@@ -79,12 +84,12 @@ public final class HttpProber implements Prober {
         "HTTP "
             + method
             + " "
-            + HttpTarget.withoutPassword(probe.url())
+            + shownUrl
             + ": "
             + response.status().orElseThrow().text()
             + problem.map(text -> " (" + text + ")").orElse("")
             + " Output: "
-            + response.body();
+            + SecretUrls.withoutParametersOf(probe.url(), response.body());
     return new CheckResult(status, output);
   }
 

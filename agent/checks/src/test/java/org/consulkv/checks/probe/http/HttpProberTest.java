@@ -98,6 +98,30 @@ class HttpProberTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HTTP/1.1 200 OK\r\n\r\n",
+        "HTTP/1.1 404 Not Found\r\n\r\nNo page /ready?full=1&amp;api_key=secret",
+        "HTTP/1.1 302 Found\r\nLocation: http://a b/?next=secret\r\n\r\n",
+        "no HTTP"
+      })
+  void sendsTheCredentialsOfItsUrlButKeepsThemOutOfTheOutput(String response)
+      throws InterruptedException {
+    String origin = serve(true, response);
+
+    CheckResult result = get(origin.replace("//", "//secret@") + "/ready?full=1&api_key=secret");
+
+    assertThat(request()).startsWith("GET /ready?full=1&api_key=secret ");
+    assertThat(result.output()).contains(origin + "/ready?...").doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http://a b/?key=a \"secret", "ftp://me:secret@h", "h:80/#secret"})
+  void keepsTheCredentialsOfAMalformedUrlOutOfTheOutput(String url) {
+    assertThat(get(url).output()).startsWith("Get ").doesNotContain("secret");
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {

@@ -1,6 +1,7 @@
 package org.consulkv.server.cluster.activity;
 
 import java.util.stream.Stream;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Access;
@@ -50,7 +51,9 @@ final class ActivityVisibility {
     String node = subject.node();
     return switch (subject.kind()) {
       case CHECK, MAINTENANCE, INSTANCE, NODE, REFUSAL ->
-          CatalogPermissions.mayReadCheck(caller, node, subject.service()) ? row : null;
+          CatalogPermissions.mayReadCheck(caller, node, subject.service())
+              ? withoutCredentials(row)
+              : null;
       case KEY ->
           ofKey(
               caller,
@@ -80,6 +83,16 @@ final class ActivityVisibility {
         row.id(), row.index(), row.timeMillis(), row.isPriority(), change.because(""));
   }
 
+  /// The agents of Consul report the whole URL of a check in its output.
+  private static Activity withoutCredentials(Activity row) {
+    Transition change = row.transition();
+    if (!change.reason().contains("://")) {
+      return row;
+    }
+    Transition shown = change.because(SecretUrls.withoutCredentialsIn(change.reason()));
+    return new Activity(row.id(), row.index(), row.timeMillis(), row.isPriority(), shown);
+  }
+
   /// A restore keeps the rows, but replaces the bindings with older ones.
   private static boolean isOfPresentBinding(Snapshot state, Activity row) {
     return row.index() > state.restoreIndex()
@@ -95,7 +108,7 @@ final class ActivityVisibility {
     Subject subject = change.subject();
     if (caller.allows(Resource.KEY, toSeeName, subject.key())) {
       if (seesCause) {
-        return row;
+        return withoutCredentials(row);
       }
     } else if (subject.kind() != Subject.Kind.KEY || !seesStatusOfKeys(caller)) {
       return null;

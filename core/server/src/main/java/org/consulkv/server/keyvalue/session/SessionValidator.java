@@ -4,6 +4,7 @@ import static org.consulkv.server.engine.error.ApiException.refused;
 
 import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.LockSessionNames;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.session.Session;
@@ -26,7 +27,7 @@ final class SessionValidator {
     checkTtl(request.ttl(), minTtl);
     return new Session(
         id,
-        request.name(),
+        LockSessionNames.withoutArguments(request.name()),
         request.node(),
         request.lockDelay(),
         behavior(request.behavior()),
