@@ -3,6 +3,7 @@ package org.consulkv.watch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.consulkv.base.collection.HashTables;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class HttpHandler implements WatchHandler {
   /// Begins each error, as in Consul.
   public static final String LOG_PREFIX = "[ERR] consul.watch: ";
+
+  /// Statuses that reject the body, so that sending it again would only delay later events.
+  private static final List<Integer> REJECTED = List.of(400, 413, 422);
 
   private final Supplier<Request> requests;
   private final Map<String, List<String>> headers;
@@ -74,6 +78,16 @@ public final class HttpHandler implements WatchHandler {
   @Override
   public boolean hasFailed() {
     return answer == null || !answer.isAccepted();
+  }
+
+  @Override
+  public Optional<Duration> retryAfter() {
+    if (answer == null) {
+      return Optional.of(Duration.ZERO);
+    }
+    return answer.isAccepted() || REJECTED.contains(answer.status())
+        ? Optional.empty()
+        : Optional.of(answer.retryAfter());
   }
 
   /// The response to the last call; null if there was none.

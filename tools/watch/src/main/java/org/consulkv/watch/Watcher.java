@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
@@ -14,16 +15,19 @@ import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonReader;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.protocol.watch.WatchLoop;
 
-/// Repeats a blocking query, and calls a handler whenever the response has changed.
+/// Repeats a blocking query, and calls a handler whenever the response has changed. If the handler
+/// asks for a retry, the watch pauses, reads again, and passes on the latest response.
 ///
 /// Threading: confined to one thread. [#run] returns when the handler ends the watch or the thread
 /// is interrupted.
 public final class Watcher {
   private static final long RETRY_SECONDS = 5;
   private static final long MAX_RETRY_SECONDS = 180;
+  private static final long MAX_RESEND_SECONDS = 30;
 
   private final Transport client;
   private final WatchQuery query;
@@ -33,10 +37,13 @@ public final class Watcher {
   /// The index or the hash of the last response; empty after a failure.
   private String position = "";
 
-  /// The digest of the last value that the handler has received; empty before the first.
+  /// The digest of the last value that the handler has received; empty if it needs one.
   private byte[] last = {};
 
   private boolean started;
+
+  /// The calls of the handler in a row after which it has asked for a retry.
+  private int failedCalls;
 
   /// Receives an error message for each failed attempt.
   public interface ErrorOutput {
@@ -60,14 +67,14 @@ public final class Watcher {
           errors.print(errorLine(query.type(), error, "retry in " + seconds + "s"));
           return Duration.ofSeconds(seconds);
         };
-    new WatchLoop(clock, recovery).run(this::poll);
+    new WatchLoop(clock, recovery).run(() -> poll(clock));
   }
 
   static String errorLine(String type, ClientError error, String plan) {
     return "[ERR] consul.watch: Watch (type: " + type + ") errored: " + error.text() + ", " + plan;
   }
 
-  private boolean poll() throws IOException, InterruptedException {
+  private boolean poll(ClientClock clock) throws IOException, InterruptedException {
     String previous = position;
     try (WatchResult result = query.newResult()) {
       try (Response response = cursor.send(query.request(client), BlockingQuery.AGENT_DEFAULT)) {
@@ -81,11 +88,28 @@ public final class Watcher {
       }
       cursor.resultChanged();
       boolean continues = handler.handle(position, result);
+      Optional<Duration> retry = continues ? handler.retryAfter() : Optional.empty();
+      if (retry.isPresent()) {
+        prepareRetry(previous, retry.get(), clock);
+        return true;
+      }
+      failedCalls = 0;
       if (isFirst && continues) {
         last = result.digest(); // only now, because loading SHA-256 delays a command
       }
       return continues;
     }
+  }
+
+  /// Pauses, and lets the next poll answer at once with all that is new since `previous`.
+  private void prepareRetry(String previous, Duration asked, ClientClock clock)
+      throws InterruptedException {
+    position = previous;
+    last = new byte[0];
+    cursor.reset();
+    Duration backoff =
+        Retries.jittered(clock, WatchLoop.doubling(++failedCalls, MAX_RESEND_SECONDS));
+    clock.pause(asked.compareTo(backoff) > 0 ? asked : backoff);
   }
 
   /// Compares also if the index is unchanged, which has another result in another cluster.
@@ -135,6 +159,11 @@ public final class Watcher {
     /// Whether the last call failed to pass its value on.
     default boolean hasFailed() {
       return false;
+    }
+
+    /// The least pause before the last call is repeated; empty if it should not be.
+    default Optional<Duration> retryAfter() {
+      return Optional.empty();
     }
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.activity.UnknownNames;
 import org.consulkv.cli.client.Client;
@@ -189,6 +190,11 @@ public final class Watch extends ClientCommand {
       @Override
       public boolean hasFailed() {
         return handler.hasFailed();
+      }
+
+      @Override
+      public Optional<Duration> retryAfter() {
+        return handler.retryAfter();
       }
     };
   }

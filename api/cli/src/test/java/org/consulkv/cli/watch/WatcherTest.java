@@ -1,6 +1,7 @@
 package org.consulkv.cli.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.ScriptedClock;
@@ -135,6 +137,72 @@ class WatcherTest {
                 + " leader), retry in 20s",
             "5 MQ==");
     assertThat(pauses).containsExactly(Duration.ofSeconds(5), Duration.ofSeconds(20));
+  }
+
+  @Test
+  void sendsTheLatestResultAgainUntilTheWebhookAcceptsIt() throws InterruptedException {
+    agent
+        .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w", 200, W2, "X-Consul-Index: 6");
+
+    assertThat(posted("key", 500, 503, 200))
+        .satisfiesExactly(
+            body -> assertThat(body).contains("MQ=="),
+            body -> assertThat(body).contains("MQ=="),
+            body -> assertThat(body).contains("Mg=="));
+    assertThat(pauses).containsExactly(Duration.ofSeconds(1), Duration.ofSeconds(2));
+  }
+
+  @Test
+  void sendsOnlyTheEventsAgainThatTheWebhookHasMissed() throws InterruptedException {
+    String first = "{\"ID\":\"00000000-0000-0000-0000-000000000001\",\"Name\":\"one\"}";
+    String both = "[" + first + "," + first.replace("1", "2").replace("one", "two") + "]";
+    agent
+        .on("GET /v1/event/list", 200, "[" + first + "]", "X-Consul-Index: 1")
+        .on("GET /v1/event/list?index=1", 200, both, "X-Consul-Index: 2")
+        .on("GET /v1/event/list", 200, both, "X-Consul-Index: 2");
+
+    assertThat(posted("event", 200, 502, 200).getLast()).contains("two").doesNotContain("one");
+  }
+
+  @Test
+  void doesNotRepeatAResultThatTheWebhookHasRejected() throws InterruptedException {
+    agent
+        .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w?index=5&wait=5000ms", 200, W2, "X-Consul-Index: 6");
+
+    assertThat(posted("key", 400, 200).getLast()).contains("Mg==");
+    assertThat(pauses).isEmpty();
+  }
+
+  /// Watches until a webhook has answered with these statuses, and returns its requests.
+  private List<String> posted(String type, int... statuses) throws InterruptedException {
+    try (var webhook = new FakeAgent()) {
+      for (int status : statuses) {
+        webhook.on("POST /hook", status, "");
+      }
+      var requests = Client.requestsTo("http://" + webhook.address() + "/hook", "POST", true);
+      var http = new HttpHandler(requests, Map.of(), Duration.ofSeconds(10), seen::add);
+      String key = type.equals("key") ? "w" : "";
+      var spec =
+          new WatchSpec(type, key, "", "", "", List.of(), false, "", "", "", "", false, false);
+      WatchHandler counting =
+          new WatchHandler() {
+            @Override
+            public boolean handle(String cursor, WatchResult result) {
+              return http.handle(cursor, result) && webhook.requests().size() < statuses.length;
+            }
+
+            @Override
+            public Optional<Duration> retryAfter() {
+              return http.retryAfter();
+            }
+          };
+      new Watcher(new Client(ClientConfig.of(agent.address())), WatchQuery.of(spec), counting)
+          .run(new ScriptedClock(pauses::add), line -> fail(line));
+      return webhook.requests();
+    }
   }
 
   /// Watches the key until the handler was called `calls` times.
