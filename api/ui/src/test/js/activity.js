@@ -115,6 +115,20 @@ export function activityTests() {
     assert.match(await described(page, "brief"), /^critical \d+ m?s, from .*, until /);
   });
 
+  browserTest("finds a removed service by a part of its name, and shows that its node had failed", async (page) => {
+    const node = { Node: "burnt", Address: "10.0.9.4" };
+    await agent.put("catalog/register", { ...node, Service: { Service: "invoices" } });
+    await agent.put("catalog/register", { ...node, Check: { Name: "Power", Status: "critical", Output: "no power" } });
+    await agent.put("catalog/deregister", { Node: "burnt" });
+    await visit(page, "activity?service=VOIC");
+    await follow(page, "invoices");
+    await see(page, "no power");
+    assert.match(await described(page, "invoices"), /^critical \d+ m?s, from .*, until /);
+    await visit(page, "activity?node=urn");
+    await follow(page, "burnt");
+    await see(page, "Node burnt was deregistered");
+  });
+
   browserTest("places the loss of the leader before what was recorded after it", async (page, test) => {
     await replaceLog(page, test, [
       { ago: 20 * MINUTE, Kind: "lock", Key: "jobs/lock", From: "held", To: "released", Failure: true },

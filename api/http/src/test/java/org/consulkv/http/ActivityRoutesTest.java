@@ -113,6 +113,36 @@ class ActivityRoutesTest {
   }
 
   @Test
+  void aServiceIncludesANodeUntilItsInstanceWasRemoved() throws IOException {
+    report("a", "web", "passing");
+    report("b", "db", "passing");
+    long start = page(MANAGEMENT, "").path("Next").asLong();
+    List.of("a", "b").forEach(this::failNode);
+    put("catalog/deregister", "{\"Node\": \"a\"}");
+    failNode("a");
+
+    assertThat(rows(MANAGEMENT, "service=WEB&after=" + start))
+        .containsExactly("check/a//", "instance/a/web/", "node/a//");
+    assertThat(rows(MANAGEMENT, "service=web&" + filter("Failure == true")))
+        .containsExactly("check/a//");
+    assertThat(rows(api.token("node_prefix \"\" { policy = \"read\" }"), "service=web")).isEmpty();
+  }
+
+  @Test
+  void omitsTheCredentialsOfAUrlThatAnAgentOfConsulHasReported() throws IOException {
+    put(
+        "catalog/register",
+        """
+        {"Node": "a", "Address": "10.0.0.1", "Check": {"Name": "c", "Status": "critical",
+         "Output": "HTTP GET http://me:secret@h/ready?api_key=secret: 503"}}
+        """);
+
+    assertThat(page(MANAGEMENT, filter("Failure == true")).findValuesAsText("Reason"))
+        .containsExactly("HTTP GET http://h/ready?...: 503");
+    assertThat(rows(MANAGEMENT, filter("Reason contains secret"))).isEmpty();
+  }
+
+  @Test
   void pagesInBothDirections() throws IOException {
     List.of("a", "b", "c").forEach(service -> report("n", service, "passing"));
     String instances = filter("Kind == instance") + "&node=n&limit=2";

@@ -29,7 +29,7 @@ import org.consulkv.watch.ActivityText;
 
 /// `consul activity`.
 public final class Activity extends ClientCommand {
-  private static final int MAX_LIMIT = 10_000;
+  static final int MAX_LIMIT = 10_000;
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /// Limits the rate of requests in a cluster that changes all the time.

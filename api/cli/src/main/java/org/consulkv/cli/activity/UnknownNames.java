@@ -2,6 +2,7 @@ package org.consulkv.cli.activity;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
@@ -17,6 +18,8 @@ import org.consulkv.watch.ActivityPage;
 /// in the catalog nor in any row of the log. Such a selection is silent for ever if the name is
 /// mistyped or the token may not read it. It is no error, because the name may be registered later.
 public final class UnknownNames {
+  private static final int OFFERED_NAMES = 5;
+
   private UnknownNames() {}
 
   /// Returns one line for each unknown name. A failed lookup is a line too, and is not retried.
@@ -68,10 +71,24 @@ public final class UnknownNames {
     return !ActivityPage.read(request).rows().isEmpty();
   }
 
+  /// Offers the registered and removed services that contain the name, or else the nearest one.
   private static String similarService(Client client, String name) {
-    return Choices.nearest(name, client.get("/v1/catalog/services").sendOk().object().names())
-        .filter(nearest -> !FoldedName.same(nearest, name))
-        .map(nearest -> " Did you mean " + Quoting.go(nearest) + "?")
-        .orElse("");
+    var known = new TreeSet<>(client.get("/v1/catalog/services").sendOk().object().names());
+    Request removals =
+        client
+            .get("/v1/activity")
+            .param("filter", "To == deregistered")
+            .param("latest", "")
+            .param("limit", Integer.toString(Activity.MAX_LIMIT));
+    ActivityPage.read(removals).rows().forEach(row -> known.add(row.text("ServiceName")));
+    known.removeIf(it -> it.isEmpty() || FoldedName.same(it, name));
+    List<String> containing =
+        known.stream().filter(it -> FoldedName.fold(it).contains(FoldedName.fold(name))).toList();
+    List<String> offered =
+        (containing.isEmpty() ? Choices.nearest(name, known).stream() : containing.stream())
+            .limit(OFFERED_NAMES)
+            .map(Quoting::go)
+            .toList();
+    return offered.isEmpty() ? "" : " Did you mean " + Choices.list(offered) + "?";
   }
 }

@@ -75,6 +75,22 @@ class ActivityTest {
   }
 
   @Test
+  void offersTheServicesThatContainAnUnknownNameAlsoIfTheyWereRemoved() {
+    String removed = row(10, "'Kind':'instance','ServiceName':'old-Payments','To':'deregistered'");
+    agent
+        .on("GET /v1/catalog/service/paym", 200, "[]")
+        .on("GET /v1/catalog/services", 200, "{\"payments\":[],\"web\":[]}")
+        .on(
+            "GET /v1/activity?filter=To+%3D%3D+deregistered&latest=&limit=10000",
+            200, page(10, "", removed))
+        .otherwise(200, page(10, ""));
+
+    String _ = run("-service=paym");
+
+    assertThat(err.toString(UTF_8)).contains("Did you mean \"old-Payments\" or \"payments\"?");
+  }
+
+  @Test
   void printsRowsAndChangesOfKeysInTheirOrderWithLocalTimes() {
     String failure =
         "'Kind':'check','Node':'n','ServiceName':'web','ServiceID':'web-1','From':'passing',"

@@ -12,7 +12,16 @@ import { watchKeys } from "../health/failing-keys.js";
 import { ANY_SERVER, READ_CATALOG } from "../health/health.js";
 import { watchSummary } from "../health/summary.js";
 import { isOff } from "../kv/history.js";
-import { activityLink, axisStart, completeSince, knownUntil, loadedLog, watchLog, watchRestores } from "./log.js";
+import {
+  activityLink,
+  axisStart,
+  completeSince,
+  knownUntil,
+  loadedLog,
+  watchLog,
+  watchRemovals,
+  watchRestores,
+} from "./log.js";
 import { sentence } from "./sentences.js";
 import { unknownName } from "./unknown-names.js";
 import { Axis, laneLink, legend } from "./strips.js";
@@ -89,7 +98,7 @@ export default class ActivityPage extends View {
     const lost = leaderlessSince(log);
     /** @param {Log} data */
     const show = (data) => {
-      const unknown = summary && unknownName({ service, node }, summary, data, linkWith);
+      const unknown = summary && unknownName({ service, node }, summary, data, linkWith, () => watchRemovals(this));
       if (unknown) return unknown;
       const timeline = this.#timeline(
         [data, history.data, summary, keys, restores, lost, service, node, key, end],

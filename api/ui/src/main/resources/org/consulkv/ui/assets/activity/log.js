@@ -49,6 +49,16 @@ export function watchRestores(view) {
 }
 
 /**
+ * The latest removals of instances and nodes in the whole log, which have the names that the catalog has lost.
+ * @param {import("../core/view.js").View} view
+ * @returns {Live<Log>}
+ */
+export function watchRemovals(view) {
+  const params = { ...ANY_SERVER, latest: "", filter: "To == deregistered", limit: 10_000 };
+  return view.watch({ name: "removals", path: "activity", params, pauseMillis: 10_000 });
+}
+
+/**
  * The time after which the page knows nothing; infinite while it follows the log.
  * @param {Live<Log>} live
  */

@@ -1,5 +1,6 @@
 // The log selects by whole names. For any other text it has no rows, which would look like a quiet service or node.
 import { html, nothing } from "lit";
+import { loaded } from "../components/widgets.js";
 import { matches, number } from "../core/format.js";
 import { nodeLabel } from "../core/nodes.js";
 import { agent } from "../core/state.js";
@@ -13,12 +14,19 @@ const OFFERED_NAMES = 20;
  * @param {import("../health/summary-types.js").Summary} summary with all nodes, if a node is chosen
  * @param {import("./log.js").Log} log
  * @param {(params: Record<string, string>) => string} linkWith
+ * @param {() => import("../core/live.js").Live<import("./log.js").Log>} watchRemovals
  */
-export function unknownName({ service, node }, { Services, Nodes, NodeCount }, { Rows }, linkWith) {
-  /** @type {(kind: string, text: string, registered: string[], logged: string[]) => unknown} */
-  const examine = (kind, text, registered, logged) => {
-    if ([...registered, ...logged].some((name) => name.toLowerCase() === text.toLowerCase())) return undefined;
-    const similar = registered
+export function unknownName({ service, node }, { Services, Nodes, NodeCount }, { Rows }, linkWith, watchRemovals) {
+  /** @type {(kind: string, text: string, registered: string[], field: "ServiceName" | "Node") => unknown} */
+  const examine = (kind, text, registered, field) => {
+    /** @param {string} name */
+    const isChosen = (name) => name.toLowerCase() === text.toLowerCase();
+    if (registered.some(isChosen) || Rows.some((row) => isChosen(row[field]))) return undefined;
+    const removals = watchRemovals();
+    if (!removals.data) return loaded(removals, () => nothing);
+    const known = [...new Set([...registered, ...removals.data.Rows.map((row) => row[field])])];
+    if (known.some(isChosen)) return undefined;
+    const similar = known
       .map((name) => nodeLabel(name))
       .filter((name) => matches(text, [name]))
       .sort();
@@ -26,7 +34,7 @@ export function unknownName({ service, node }, { Services, Nodes, NodeCount }, {
     return html`<div class="card empty" role="status">
       <strong>No ${kind} is named “${text}”</strong>
       <p>
-        ${similar.length > 0 ? "Choose one of these:" : "Check the name, or choose a longer range if it was removed."}
+        ${similar.length > 0 ? "Choose one of these:" : "Check the name."}
         ${agent.aclEnabled && similar.length === 0 ? "You see only what your token may read." : nothing}
       </p>
       <div class="tags">
@@ -36,19 +44,8 @@ export function unknownName({ service, node }, { Services, Nodes, NodeCount }, {
     </div>`;
   };
   const services = () => Services.flatMap(({ Name, Sidecars = [] }) => [Name, ...Sidecars]);
-  const ofService =
-    service &&
-    examine(
-      "service",
-      service,
-      services(),
-      Rows.map((row) => row.ServiceName),
-    );
+  const ofService = service && examine("service", service, services(), "ServiceName");
   if (ofService || !node || Nodes.length < NodeCount) return ofService;
-  return examine(
-    "node",
-    node,
-    Nodes.map(({ Name }) => Name),
-    Rows.map((row) => row.Node),
-  );
+  const nodes = Nodes.map(({ Name }) => Name);
+  return examine("node", node, nodes, "Node");
 }

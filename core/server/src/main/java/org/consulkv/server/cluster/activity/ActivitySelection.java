@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// The rows that a reader asks for. A row must meet all conditions.
 ///
 /// The health of an instance depends on its node, and that of a key on the checks that it names. So
-/// a selection by service or key includes the rows about these, as they are connected now.
+/// a selection by service or key includes the rows about these, as they are connected now. A
+/// service also includes the rows of a node from before its last instance there was removed.
 ///
 /// @param service empty for any
 /// @param node empty for any
@@ -62,6 +63,9 @@ public record ActivitySelection(
     /// By node, whether it has an instance of the service.
     private final Map<FoldedName, Boolean> hosts = new HashMap<>();
 
+    /// By node, the index of its last row about the service. Null until it is needed.
+    private @Nullable Map<FoldedName, Long> lastIndexes;
+
     /// The node and id of the checks on which the keys depend, and their nodes with the empty id.
     /// Null until they are needed.
     private @Nullable Set<OrderedKey> dependencies;
@@ -77,27 +81,46 @@ public record ActivitySelection(
       return row.timeMillis() >= sinceMillis
           && row.timeMillis() <= untilMillis
           && (node.isEmpty() || FoldedName.same(node, subject.node()))
-          && (service.isEmpty() || concernsService(subject))
+          && (service.isEmpty() || concernsService(row))
           && (keyPrefix == null || concernsKeys(subject, keyPrefix))
           && matches.test(row)
           && (!failuresAndRecoveries || row.transition().isFailure() || recoveries.contains(row));
     }
 
-    private boolean concernsService(Subject subject) {
-      return isOfNode(subject)
-          ? hosts.computeIfAbsent(FoldedName.of(subject.node()), _ -> hasInstance(subject.node()))
-          : FoldedName.same(service, subject.service());
+    /// The virtual node has no health of its own, and may have very many instances.
+    private boolean concernsService(Activity row) {
+      Subject subject = row.transition().subject();
+      if (!isOfNode(subject)) {
+        return FoldedName.same(service, subject.service());
+      }
+      FoldedName host = FoldedName.of(subject.node());
+      return context.authorizer().allows(Resource.SERVICE, Access.READ, service)
+          && !AgentlessNode.hasName(subject.node())
+          && (hosts.computeIfAbsent(host, _ -> hasInstance(subject.node()))
+              || row.index() <= lastIndexes().getOrDefault(host, -1L));
     }
 
-    /// The virtual node has no health of its own, and may have very many instances.
+    /// Reads the whole log, because the removal may be outside the range that is selected.
+    private Map<FoldedName, Long> lastIndexes() {
+      if (lastIndexes == null) {
+        lastIndexes = new HashMap<>();
+        for (var rows = Activity.after(context.snapshot(), 0, WatchSet.NONE); rows.hasNext(); ) {
+          Activity row = rows.next();
+          Subject subject = row.transition().subject();
+          if (FoldedName.same(service, subject.service())) {
+            lastIndexes.put(FoldedName.of(subject.node()), row.index());
+          }
+        }
+      }
+      return lastIndexes;
+    }
+
     private boolean hasInstance(String host) {
-      return context.authorizer().allows(Resource.SERVICE, Access.READ, service)
-          && !AgentlessNode.hasName(host)
-          && context
-              .snapshot()
-              .prefix(CatalogTables.SERVICE_ID, Index.nameKey(host), WatchSet.NONE)
-              .stream()
-              .anyMatch(instance -> FoldedName.same(service, instance.name()));
+      return context
+          .snapshot()
+          .prefix(CatalogTables.SERVICE_ID, Index.nameKey(host), WatchSet.NONE)
+          .stream()
+          .anyMatch(instance -> FoldedName.same(service, instance.name()));
     }
 
     private boolean concernsKeys(Subject subject, Key prefix) {
