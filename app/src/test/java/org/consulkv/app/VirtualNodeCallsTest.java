@@ -135,6 +135,34 @@ class VirtualNodeCallsTest {
         .startsWith("200");
   }
 
+  @ParameterizedTest
+  @CsvSource({"node1", "_agentless"})
+  void theGuidesPolicyForLocksDestroysNoSessionOfAnotherTeam(String node) {
+    String policy =
+        "key_prefix \"locks/%s/\" { policy = \"write\" } session_prefix \"\" { policy = \"write\""
+            + " }";
+    String web = secured.token(policy.formatted("web")).secret();
+    String other = secured.token(policy.formatted("other")).secret();
+    String created =
+        secured.agent.put(
+            "/v1/session/create?token=" + web, "{\"Node\":\"" + node + "\",\"TTL\":\"1h\"}");
+    String id = created.replaceAll("(?s).*\"([0-9a-f-]{36})\".*", "$1");
+    String key = "/v1/kv/locks/web/" + node + "?token=" + web;
+    assertThat(secured.agent.put(key + "&acquire=" + id, "")).contains("true");
+    String destroy = "'Op':'destroy','Session':{'ID':'" + id + "'}";
+
+    assertThat(secured.agent.put("/v1/session/destroy/" + id + "?token=" + other, ""))
+        .startsWith("403")
+        .contains("'key:write'");
+    assertThat(call("Session.Apply", other, destroy).toString()).contains("Permission denied");
+    String inTransaction = "'Ops':[{'Session':{'Verb':'delete','Session':{'ID':'" + id + "'}}}]";
+    assertThat(call("Txn.Apply", other, inTransaction).toString()).contains("cannot contain");
+    assertThat(secured.agent.get(key)).contains(id);
+
+    call("Session.Apply", web, destroy);
+    assertThat(secured.agent.get(key)).startsWith("200").doesNotContain(id);
+  }
+
   @Test
   void theVirtualNodeGetsNoCoordinate() {
     String coordinate = "','Coord':{'Vec':[0,0,0,0,0,0,0,0],'Error':1.5,'Height':0.1}";

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///   on
 /// @param nodeChecks ids of the node's checks that it depends on; null is reported as `null`
 /// @param serviceChecks ids of service checks that it depends on; null is reported as `null`
-/// @param owner null except on the virtual node, and there without ACLs or before state version 4
+/// @param owner null if it was created without ACLs, or by a release that stored none
 public record Session(
     SessionId id,
     String name,

@@ -37,7 +37,8 @@ export function openEndSession(session) {
       <p>This does not stop the program that holds the session. It may continue until it notices the loss.</p>
     `,
     async submit() {
-      await write({ path: `session/destroy/${ID}`, needs: rule("session", Node, "write") });
+      const needs = `${rule("session", Node, "write")}\n# and "write" on each key that the session has locked`;
+      await write({ path: `session/destroy/${ID}`, needs });
       return "Ended the session";
     },
   });

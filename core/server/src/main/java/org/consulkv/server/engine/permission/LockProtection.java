@@ -25,12 +25,13 @@ import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 
-/// Keeps tenants that share a `service` rule from freeing each other's locks.
+/// Keeps tenants that share a `session` or `service` rule from freeing each other's locks.
 ///
-/// A session of the virtual node ends when it is destroyed, and when a check that it depends on
-/// fails, is replaced or is removed. A `service` rule can permit all of these. So a caller other
-/// than the session's creator or an operator must also be able to write the keys that it has
-/// locked. [#authorize] decides that for a command, whichever operation has produced it.
+/// A `session` rule permits destroying any session of a node. A session of the virtual node also
+/// ends when a check that it depends on fails, is replaced or is removed, which a `service` rule
+/// can permit. So a caller other than the session's creator must also be able to write the keys
+/// that it has locked. [#authorize] decides that for a command, whichever operation has produced
+/// it. The creator is exempt because others can lock their own keys with its session.
 ///
 /// A session that depends on a service which its creator may not write is not protected from that
 /// service's writers. Otherwise anybody could keep a foreign instance from deregistering.
@@ -42,14 +43,13 @@ public final class LockProtection {
   /// Bounds the work for each request. Beyond it, the caller must be able to write all keys.
   private static final int MAX_TESTED_LOCKS = 4_096;
 
-  private static final Permission ALL_KEYS = Permission.of(Resource.KEY, Access.WRITE);
-  private static final Permission OPERATOR =
-      Permission.of(Resource.SESSION, Access.WRITE)
+  private static final Permission ALL_KEYS =
+      Permission.of(Resource.KEY, Access.WRITE)
           .deniedWith(
               Denial.PHRASE
                   + ": this would end a session of another token, which has locked keys that this"
-                  + " token may not write. Use a token of its creator, or one with 'session:write'"
-                  + " on all nodes");
+                  + " token may not write. Use a token of its creator, or one with 'key:write' on"
+                  + " those keys");
 
   private LockProtection() {}
 
@@ -61,7 +61,7 @@ public final class LockProtection {
             || command instanceof CatalogCommand.Deregister
             || command instanceof AgentlessCommand
             || command instanceof TxnCommand)
-        || caller.has(OPERATOR)) {
+        || caller.has(ALL_KEYS)) {
       return List.of();
     }
     List<Session> foreign =
@@ -70,7 +70,7 @@ public final class LockProtection {
             .filter(HashTables.distinctBy(Session::id))
             .toList();
     if (!foreign.stream().allMatch(session -> mayWriteLocks(caller, state, session))) {
-      caller.require(OPERATOR);
+      caller.require(ALL_KEYS);
     }
     return foreign.isEmpty() || state.version() < StateVersion.AUTHORIZED_LOCKS
         ? List.of()
@@ -107,8 +107,7 @@ public final class LockProtection {
   private static Stream<Session> endedBy(Command command, StateView state) {
     return switch (command) {
       case SessionCommand.Destroy destroy ->
-          state.first(SessionTable.ID, destroy.id(), WatchSet.NONE).stream()
-              .filter(session -> AgentlessNode.is(state, session.node()));
+          state.first(SessionTable.ID, destroy.id(), WatchSet.NONE).stream();
       case CatalogCommand.Deregister removal when AgentlessNode.hasName(removal.node()) ->
           removal.serviceId().isEmpty()
               ? ofCheck(state, removal.checkId())

@@ -22,8 +22,9 @@ import org.consulkv.state.session.SessionQueries;
 /// The permissions for sessions that exist. Ids are as the client wrote them.
 ///
 /// The rule for a session's node separates tenants only if they have different nodes. All agentless
-/// tenants have the virtual node, so a session there also has an owner. Only the owner may renew or
-/// destroy it, acquire or release a lock with it, or bind a prepared query to it.
+/// tenants have the virtual node, so only the owner of a session there may renew or destroy it,
+/// acquire or release a lock with it, or bind a prepared query to it. On every node,
+/// [LockProtection] also guards the locks of a session that is destroyed.
 ///
 /// The owner cannot be just a token, because tokens rotate while a lock is held. Nor can it be a
 /// policy or role, because tenants share those. So a caller is the owner if one of these holds:
@@ -87,12 +88,15 @@ public final class SessionPermissions {
         .flatMap(known -> SessionQueries.info(context.snapshot(), WatchSet.NONE, known).value());
   }
 
-  /// The owner of the caller's new sessions on the virtual node; empty without ACLs.
-  static Optional<SessionOwner> asOwner(Caller creator) {
+  /// The owner of the caller's new sessions; empty without ACLs. Only those on the virtual node
+  /// need scopes.
+  static Optional<SessionOwner> asOwner(Caller creator, boolean isVirtual) {
     Authorizer rules = creator.authorizer();
     return creator.accessor().isEmpty()
         ? Optional.empty()
-        : Optional.of(new SessionOwner(creator.accessor(), rules.rulesDigest(), scopes(rules)));
+        : Optional.of(
+            new SessionOwner(
+                creator.accessor(), rules.rulesDigest(), isVirtual ? scopes(rules) : List.of()));
   }
 
   private static List<Scope> scopes(Authorizer creator) {

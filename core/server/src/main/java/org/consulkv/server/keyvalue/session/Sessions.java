@@ -74,7 +74,7 @@ public final class Sessions {
   public CompletableFuture<SessionId> create(
       NewSession request, Caller caller, CommandProposer proposer) {
     boolean isVirtual = AgentlessNode.hasName(request.node());
-    SessionOwner owner = isVirtual ? SessionPermissions.asOwner(caller).orElse(null) : null;
+    SessionOwner owner = SessionPermissions.asOwner(caller, isVirtual).orElse(null);
     Session session;
     try {
       session = SessionValidator.check(request, unusedId(), owner, minTtl);

@@ -107,6 +107,16 @@ class LockProtectionTest {
 
   @ParameterizedTest
   @EnumSource
+  void refusesATenantThatMayWriteTheSessionsOfAllNodes(Way way) {
+    String session = holdLock(CREATOR);
+    Caller other = tenant("other", "web", "b/", Rule.prefix(Resource.SESSION, "", WRITE));
+
+    assertDenied(run(other, way.toEnd(session)));
+    assertThat(node.get("a/lock").orElseThrow().session()).isPresent();
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void permitsTheNextTokenWithOtherRulesIfItMayWriteTheKeys(Way way) {
     String session = holdLock(CREATOR);
 
@@ -209,9 +219,13 @@ class LockProtectionTest {
   }
 
   private static Caller tenant(String accessor, String service, String keys) {
+    return tenant(accessor, service, keys, Rule.exact(Resource.SESSION, NAME, WRITE));
+  }
+
+  private static Caller tenant(String accessor, String service, String keys, Rule sessions) {
     List<Rule> rules =
         List.of(
-            Rule.exact(Resource.SESSION, NAME, WRITE),
+            sessions,
             Rule.exact(Resource.SERVICE, service, WRITE),
             Rule.prefix(Resource.KEY, keys, WRITE));
     ResolvedToken token = ResolvedToken.of(Authorizer.of(rules, false), accessor);

@@ -39,9 +39,12 @@ import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionPermissionsTest {
   private static final Rule ONE_LINE = Rule.exact(SESSION, AgentlessNode.NAME, WRITE);
+  private static final Rule ALL_SESSIONS = Rule.prefix(SESSION, "", WRITE);
   private static final Rule SHARED_KEYS = keys("shared/");
 
   private final TestServer node = new TestServer();
@@ -142,6 +145,45 @@ class SessionPermissionsTest {
     String session = run(caller("web", ofNode, service("web")), create).join().text();
 
     assertPermitted(caller("db", ofNode, service("db"), SHARED_KEYS), session);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node1", AgentlessNode.NAME})
+  void destroyingNeedsTheKeysThatTheSessionHolds(String host) {
+    Caller web = caller("web", ALL_SESSIONS, keys("locks/web/"));
+    String session = run(web, createOn(host, "")).join().text();
+    assertThat(run(web, lock("locks/web/a", session))).isCompleted();
+    var destroy = new SessionOperations.Destroy(session);
+
+    assertDenied(run(caller("db", ALL_SESSIONS, keys("locks/db/")), destroy));
+    assertThat(node.get("locks/web/a").orElseThrow().session()).isPresent();
+
+    assertThat(run(caller("next", ALL_SESSIONS, keys("locks/")), destroy)).isCompleted();
+    assertThat(node.get("locks/web/a").orElseThrow().session()).isEmpty();
+  }
+
+  @Test
+  void aLockOfAnotherTeamDoesNotKeepTheCreatorFromDestroyingItsSession() {
+    Caller web = caller("web", ALL_SESSIONS, keys("locks/web/"));
+    String session = run(web, createOn("node1", "")).join().text();
+    assertThat(run(caller("db", keys("locks/db/")), lock("locks/db/a", session))).isCompleted();
+
+    assertThat(run(web, new SessionOperations.Destroy(session))).isCompleted();
+    assertThat(node.store.snapshot().rows(SessionTable.TABLE).toList()).isEmpty();
+  }
+
+  @Test
+  void storesTheNameFromConsulsLockCommandWithoutTheArguments() {
+    String name = "Consul lock for 'backup --password=hunter2' at 'jobs/backup'";
+    assertThat(run(caller("web", ALL_SESSIONS), createOn("node1", name))).isCompleted();
+
+    assertThat(node.store.snapshot().rows(SessionTable.TABLE).toList().getFirst().name())
+        .isEqualTo("Consul lock for 'backup' at 'jobs/backup'");
+  }
+
+  private static SessionOperations.Create createOn(String host, String name) {
+    return new SessionOperations.Create(
+        new NewSession(host, name, Duration.ZERO, "", "1h", List.of(), List.of(), null));
   }
 
   private void assertRefused(Caller caller, String session) {
