@@ -58,7 +58,7 @@ public record ActivitySelection(
   private final class Test implements Predicate<Activity> {
     private final ReadContext context;
     private final Recoveries recoveries;
-    private final Predicate<Activity> matches = filter.withTimeLimit();
+    private final Predicate<Activity> matches;
 
     /// By node, whether it has an instance of the service.
     private final Map<FoldedName, Boolean> hosts = new HashMap<>();
@@ -72,6 +72,7 @@ public record ActivitySelection(
 
     Test(ReadContext context) {
       this.context = context;
+      matches = filter.withTimeLimit(context.clock());
       recoveries = new Recoveries(context.snapshot());
     }
 

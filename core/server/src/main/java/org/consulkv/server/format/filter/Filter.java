@@ -137,10 +137,16 @@ public final class Filter<T> implements Predicate<T>, Comparable<Filter<T>> {
   /// Returns this filter for one evaluation over many values. It throws an [ApiException] when its
   /// comparisons have taken too long together.
   public Predicate<T> withTimeLimit() {
+    return withTimeLimit(WORK_CLOCK);
+  }
+
+  /// As [#withTimeLimit()], with the clock of a read. Its time also decides whether the read leaves
+  /// its event loop, and so the order of the agent's events.
+  public Predicate<T> withTimeLimit(Clock clock) {
     if (isEmpty()) {
       return predicate;
     }
-    var limit = new TimeLimit(WORK_CLOCK::nanos);
+    var limit = new TimeLimit(clock::nanos);
     return value -> limit.test(predicate, value);
   }
 
