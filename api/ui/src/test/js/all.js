@@ -5,6 +5,7 @@ import { activityTests } from "./activity.js";
 import { agentlessTests } from "./agentless.js";
 import { agreementTests } from "./agreement.js";
 import { clusterTests } from "./cluster.js";
+import { concurrentChangeTests } from "./concurrent-changes.js";
 import { folderTests } from "./folders.js";
 import { healthTests } from "./health.js";
 import { identityTests } from "./identity.js";
@@ -19,6 +20,7 @@ import { outageTests } from "./outage.js";
 import { scaleTests } from "./scale.js";
 import { shellTests } from "./shell.js";
 import { start, stop } from "./support/fixture.js";
+import { typingTests } from "./typing.js";
 
 describe("web interface", () => {
   before(start);
@@ -33,6 +35,8 @@ describe("web interface", () => {
   describe("folders", folderTests);
   describe("TTL, health and locks of keys", keyDetailTests);
   describe("editor of a key", keyEditorTests);
+  describe("typing", typingTests);
+  describe("concurrent changes", concurrentChangeTests);
   describe("access control", accessControlTests);
   describe("service identity", identityTests);
   describe("cluster", clusterTests);

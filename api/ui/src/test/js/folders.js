@@ -5,8 +5,8 @@ import { addLargeFolder } from "./support/data.js";
 import { agent, anonymousTest, browserTest, picture, useToken, visit } from "./support/fixture.js";
 
 const exportOf = (...keys) => JSON.stringify(keys.map((key) => ({ key, value: btoa("exported") })));
-const choose = (page, content) =>
-  field(page, "Exported file").setInputFiles({ name: "a.json", mimeType: "text/plain", buffer: Buffer.from(content) });
+const choose = (page, content, name = "a.json") =>
+  field(page, "Exported file").setInputFiles({ name, mimeType: "text/plain", buffer: Buffer.from(content) });
 const set = (...keys) => agent.apply(keys.map((Key) => ({ KV: { Verb: "set", Key, Value: btoa("live") } })));
 const keysIn = (folder) => agent.json(`kv/${folder}?keys`);
 
@@ -106,6 +106,23 @@ export function folderTests() {
     assert.deepEqual(await keysIn("org/test/"), ["org/test/prod/a", "org/test/prod/db/b"]);
   });
 
+  folderTest("keeps the only subfolder of an export", async (page) => {
+    for (const [name, key, folder, expected] of [
+      ["a.json", "org/prod/db/host", "org/staging/", "org/staging/db/host"],
+      ["org.json", "org/prod/db/host", "org/test/", "org/test/db/host"],
+      ["a.json", "org/prod/db/host", "org/deep/db/", "org/deep/db/host"],
+      ["prod (1).json", "prod/db/host", "org/lower/", "org/lower/db/host"],
+      ["prod.json", "one/two/prod/db/host", "org/higher/", "org/higher/db/host"],
+    ]) {
+      await visit(page, `kv/${folder}`);
+      await press(page, "Import");
+      await choose(page, exportOf(key), name);
+      await submit(page, "Import");
+      await gone(page, "Import keys");
+      assert.deepEqual(await keysIn(folder), [expected]);
+    }
+  });
+
   folderTest("imports a file with a byte order mark or in UTF-16, and none with invalid bytes", async (page) => {
     const text = (name) => `\ufeff${exportOf(`org/${name}-ü`)}\r\n`;
     const utf16 = (name) => Buffer.from(text(name), "utf16le");
@@ -155,11 +172,21 @@ export function folderTests() {
 
   anonymousTest("names only the rule for nodes to a token that may read a service", async (page) => {
     await useToken(page, await agent.token("one-service", 'service "consul" { policy = "read" }'));
-    for (const route of ["services", "overview"]) {
+    for (const route of ["services", "overview", "activity?service=consul"]) {
       await visit(page, route);
       await see(page, "but none of the nodes");
       assert.equal(await page.locator(".empty pre").innerText(), 'node_prefix "" { policy = "read" }');
     }
+  });
+
+  anonymousTest("names the missing rules instead of finding no problems or no service", async (page) => {
+    await useToken(page, await agent.token("only-nodes", 'node_prefix "" { policy = "read" }'));
+    await visit(page, "servers");
+    await see(page.locator(".problems"), /rule operator = "read"/);
+    assert.equal(await page.getByText("No problems found").count(), 0);
+    await visit(page, "activity?service=payments");
+    await see(page.locator(".empty pre"), 'service "payments" { policy = "read" }');
+    assert.equal(await page.getByText("No service is named").count(), 0);
   });
 
   browserTest("says what a restore does to services and tokens", async (page) => {

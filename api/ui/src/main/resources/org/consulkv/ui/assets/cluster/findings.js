@@ -56,9 +56,15 @@ export function otherFindings(report) {
   </ul>`;
   return html`<div>
       <h2>${report.Findings.some(isUrgent) ? "Other findings" : "Findings"} of the doctor</h2>
-      <p class="muted">${report.Findings.length === 0 ? "No problems found." : ""} ${examined}</p>
+      <p class="muted">${verdict(report)} ${examined}</p>
     </div>
     ${items.length > 0 ? list : nothing}`;
+}
+
+/** @param {Report} report */
+function verdict({ Findings, NotExamined }) {
+  if (NotExamined.length > 0) return "The examination is incomplete. The list says what is missing.";
+  return Findings.length === 0 ? "No problems found." : "";
 }
 
 /** @param {Finding} finding */

@@ -1,5 +1,6 @@
 import { LitElement, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
+import { repeat } from "lit/directives/repeat.js";
 import { highlight } from "./syntax.js";
 
 /** @typedef {{ status: "warning" | "critical", text: string, line?: number }} Finding */
@@ -21,6 +22,8 @@ class CodeEditor extends LitElement {
   #top = 0;
   #left = 0;
   #lines = [""];
+  /** Counts the text areas. Each text that was not typed gets a new one, because browsers keep the steps to undo. */
+  #generation = 0;
 
   constructor() {
     super();
@@ -38,8 +41,17 @@ class CodeEditor extends LitElement {
   }
 
   /** @param {Map<string, unknown>} changed */
-  willUpdate(changed) {
+  update(changed) {
     if (changed.has("value")) this.#lines = this.value.split("\n");
+    const old = this.querySelector("textarea");
+    if (!old || !changed.has("value") || old.value === this.value) return super.update(changed);
+    const hadFocus = old === document.activeElement;
+    this.#generation++;
+    super.update(changed);
+    const field = /** @type {HTMLTextAreaElement} */ (this.querySelector("textarea"));
+    if (hadFocus) field.focus({ preventScroll: true });
+    field.scrollTo(this.#left, this.#top);
+    queueMicrotask(() => this.#onScroll({ target: field })); // a shorter text scrolls less, without an event
   }
 
   /**
@@ -81,6 +93,13 @@ class CodeEditor extends LitElement {
       >
         ${visible.map((line, at) => this.#line(line, first + at + 1))}
       </div>
+      ${repeat([this.#generation], Number, () => this.#textArea(plain))}
+    `;
+  }
+
+  /** @param {boolean} plain */
+  #textArea(plain) {
+    return html`
       <textarea
         aria-label=${this.label}
         wrap=${plain ? "soft" : "off"}

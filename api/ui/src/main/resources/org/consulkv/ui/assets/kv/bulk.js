@@ -4,7 +4,7 @@ import { encodePath } from "../core/router.js";
 import { bindingOf, healthRequest } from "./bindings.js";
 import { isDuration } from "./expiry.js";
 import { checked, decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
-import { LockedError, indexWithoutHolder, requireNoLockBelow, requireUnlocked } from "./locks.js";
+import { LockedError, requireNoLockBelow, requireUnlocked } from "./locks.js";
 
 /** @import { Binding, CheckAdoption, Health } from "./bindings.js" */
 /** @typedef {{ TTL?: string, Health?: Health }} Details */
@@ -74,7 +74,7 @@ export async function transact(operations, message) {
     if (Verb === "check-unlocked" && !error.isDenied && What.endsWith("is locked"))
       throw new LockedError(`A key in ${Key}`);
     const reason = conflictOf(Index);
-    const isConditional = ["cas", "delete-cas", "check-not-exists"].includes(Verb);
+    const isConditional = ["cas", "delete-cas", "check-index", "check-not-exists"].includes(Verb);
     const isStale = isConditional && !error.isDenied && (await differsFrom(Key, Index ?? 0));
     const message = isStale ? `The key ${Key} ${reason}.` : What;
     const needs = rule(["delete-tree", "check-unlocked"].includes(Verb) ? "key_prefix" : "key", Key, "write");
@@ -106,7 +106,13 @@ async function differsFrom(key, index) {
 export async function* existing(keys, signal) {
   for (let start = 0; start < keys.length; start += MAX_OPERATIONS) {
     const reads = keys.slice(start, start + MAX_OPERATIONS).map((Key) => ({ KV: { Verb: "get-or-empty", Key } }));
-    const response = await send({ path: "txn", method: "PUT", body: JSON.stringify(reads), signal });
+    const response = await send({
+      path: "txn",
+      method: "PUT",
+      params: { details: "" },
+      body: JSON.stringify(reads),
+      signal,
+    });
     for (const { KV } of parseWithFlags(await response.text()).Results ?? []) {
       if (KV.ModifyIndex > 0) yield { ...KV, Locked: Boolean(KV.Session) };
     }
@@ -114,7 +120,7 @@ export async function* existing(keys, signal) {
 }
 
 /**
- * Writes a value that is too large for a transaction, then applies the other operations.
+ * Writes a value that may be too large for a transaction, then applies the other operations.
  * @param {Operation[]} step
  */
 async function applyLarge([{ Key, Value = "", Flags, TTL, Index }, ...rest]) {
@@ -179,6 +185,19 @@ export async function remove(target, breaksLocks) {
     if (!(error instanceof ApiError && error.kind === "upgrade-pending")) throw error;
     await transact([deletion]);
   }
+}
+
+/**
+ * Changes the TTL of a key that is unchanged since it was read.
+ * @param {Entry} entry
+ * @param {string} TTL empty to remove it, which only a write can
+ */
+export function setTtl({ Key, Value, Flags, ModifyIndex: Index }, TTL) {
+  if (!TTL) return applyLarge([{ Verb: "cas", Key, Value, Flags, Index }]);
+  return transact([
+    { Verb: "check-index", Key, Index },
+    { Verb: "renew", Key, TTL },
+  ]);
 }
 
 /**
@@ -276,23 +295,22 @@ export function entriesOfExport(text) {
 }
 
 /**
- * Checks that all entries can be written, and then writes them.
+ * Checks that all entries can be written, and then writes them with check-and-set.
  * @param {FileEntry[]} entries
- * @param {{ replace: boolean, adoption: CheckAdoption }} how
+ * @param {{ replaced?: Map<string, Entry>, adoption: CheckAdoption }} how no other keys than `replaced` may exist
  * @param {Progress} checking
  * @param {Progress} writing
  */
-export async function importEntries(entries, { replace, adoption }, checking, writing) {
+export async function importEntries(entries, { replaced, adoption }, checking, writing) {
   const keys = new Set();
   const steps = [];
   for (const { Key, Value, Flags, TTL, Binding, where } of entries) {
-    if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${Key}.`);
-    const Index = replace ? await indexWithoutHolder(Key, TTL !== undefined) : 0;
-    const verb = Index === undefined || keys.has(Key) ? { Verb: "set" } : { Verb: "cas", Index };
+    if (!replaced && keys.has(Key)) throw new Error(`${where} repeats the key ${Key}.`);
+    const verb = keys.has(Key) ? { Verb: "set" } : { Verb: "cas", Index: replaced?.get(Key)?.ModifyIndex ?? 0 };
     keys.add(Key);
     steps.push(await withBinding([{ ...verb, Key, Value, Flags, TTL }], Key, Binding, adoption));
   }
-  if (!replace) await requireAbsent([...keys], checking);
+  if (!replaced) await requireAbsent([...keys], checking);
   await apply(steps, writing);
 }
 

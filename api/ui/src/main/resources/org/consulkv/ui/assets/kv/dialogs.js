@@ -4,10 +4,12 @@ import { download, openDialog } from "../components/dialog.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
 import { CheckAdoption } from "./bindings.js";
-import { checkTransfer, currentEntry, entriesBelow, exportFolder, remove, transfer } from "./bulk.js";
+import { checkTransfer, currentEntry, entriesBelow, exportFolder, remove, setTtl, transfer } from "./bulk.js";
+import { durationField } from "./expiry.js";
 import { keepsHistory } from "./history.js";
 import { asFolder, baseName, checked, isAddressable, keyLink, parentOf } from "./keys.js";
-import { LockedError, breakLocksField } from "./locks.js";
+import { LockedError, breakLocksField, requireUnlocked } from "./locks.js";
+import { ATTRIBUTES, SeenKey } from "./seen-key.js";
 
 /** @import { Entry } from "./bulk.js" */
 
@@ -113,6 +115,42 @@ export function openDelete(target) {
       }
       leaveTo(link("kv", parentOf(Key)));
       return `Deleted ${Key}`;
+    },
+  });
+}
+
+/**
+ * @param {Entry} stored
+ * @param {() => unknown} refresh
+ */
+export function openTtl(stored, refresh) {
+  const seen = new SeenKey(stored, "TTL");
+  let isLocked = stored.Locked;
+  const lockWarning = html`<p class="notice warning">When the key expires, a session loses its lock.</p>
+    ${breakLocksField()}`;
+  openDialog({
+    title: `TTL of ${stored.Key}`,
+    action: "Apply",
+    content: () => html`
+      ${durationField("Delete the key after", "ttl", { value: stored.TTL, placeholder: "Never" })}
+      <p class="muted">
+        For example 30s, 15m or 48h. The time starts now, and again when you save the value. Leave the field empty to
+        keep the key. ${seen.entry.TTL ? `Its TTL is ${ATTRIBUTES.TTL(seen.entry)}.` : "It has no TTL."}
+      </p>
+      ${isLocked ? lockWarning : nothing}
+    `,
+    async submit(form) {
+      const ttl = String(form.get("ttl"));
+      try {
+        const entry = await seen.reread();
+        if (ttl && !form.has("break-locks")) await requireUnlocked(entry);
+        await setTtl(entry, ttl);
+      } catch (error) {
+        isLocked ||= error instanceof LockedError;
+        throw error;
+      }
+      await refresh();
+      return ttl ? `The key expires in ${ttl}` : "The key does not expire";
     },
   });
 }

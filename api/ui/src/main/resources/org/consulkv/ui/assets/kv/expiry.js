@@ -1,9 +1,6 @@
-// The TTL of keys: durations, the countdown, and the dialog that changes it.
+// The TTL of keys: durations and the countdown.
 import { html } from "lit";
-import { openDialog } from "../components/dialog.js";
-import { rule, write } from "../core/api.js";
 import { dateTime, shortDuration } from "../core/format.js";
-import { encodePath } from "../core/router.js";
 
 /** @typedef {{ TTL?: string, ExpiresIn?: string, expiresAt?: number }} Expiry */
 
@@ -102,33 +99,3 @@ customElements.define("count-down", CountDown);
 
 /** @param {Expiry} entry that has a TTL */
 export const countdown = ({ expiresAt }) => html`<count-down role="timer" .until=${expiresAt}></count-down>`;
-
-/**
- * @param {Expiry & { Key: string, Flags: string, ModifyIndex: number, content: BodyInit }} stored
- * @param {() => unknown} refresh
- */
-export function openTtl({ Key, TTL, Flags, ModifyIndex, content }, refresh) {
-  const needs = rule("key", Key, "write");
-  openDialog({
-    title: `TTL of ${Key}`,
-    action: "Apply",
-    content: () => html`
-      ${durationField("Delete the key after", "ttl", { value: TTL, placeholder: "Never" })}
-      <p class="muted">
-        For example 30s, 15m or 48h. The time starts now, and again when you save the value. Leave the field empty to
-        keep the key.
-      </p>
-    `,
-    async submit(form) {
-      const ttl = String(form.get("ttl"));
-      // Only a write removes a TTL.
-      const request = ttl
-        ? { path: `kv-renew/${encodePath(Key)}`, params: { ttl } }
-        : { path: `kv/${encodePath(Key)}`, params: { cas: ModifyIndex, flags: Flags }, body: content };
-      if (!(await write({ ...request, needs })))
-        throw new Error("The key was changed or deleted meanwhile. Close this dialog and look at it again.");
-      await refresh();
-      return ttl ? `The key expires in ${ttl}` : "The key does not expire";
-    },
-  });
-}

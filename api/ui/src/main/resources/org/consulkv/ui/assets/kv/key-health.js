@@ -3,7 +3,7 @@ import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import { openDialog } from "../components/dialog.js";
 import { elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js";
-import { fetchJson, rule, write } from "../core/api.js";
+import { ApiError, rule, write } from "../core/api.js";
 import { matches, shortDuration } from "../core/format.js";
 import { isVirtual, nodeLabel, nodeNamed } from "../core/nodes.js";
 import { link, route } from "../core/router.js";
@@ -12,7 +12,9 @@ import { View } from "../core/view.js";
 import { checkCard } from "../health/check-cards.js";
 import { worstFirst } from "../health/health.js";
 import { CheckAdoption, bindingOf, healthRequest } from "./bindings.js";
+import { transact } from "./bulk.js";
 import { durationField } from "./expiry.js";
+import { SeenKey } from "./seen-key.js";
 
 /** @import { FormDialog } from "../components/dialog.js" */
 /** @import { Binding, Health, KeyCheck } from "./bindings.js" */
@@ -29,13 +31,15 @@ const OWN_KINDS = {
 
 class KeyHealth extends View {
   key = "";
+  /** The ModifyIndex of the key. */
+  index = 0;
 
   render() {
     const writable = this.mayWrite("key", this.key);
     const live = this.watch(healthRequest(this.key));
     return loaded(live, (/** @type {Health[]} */ [health]) => {
       const attach = writable
-        ? html`<button class="primary" @click=${() => openAttach(this.key, health)}>Attach a check</button>`
+        ? html`<button class="primary" @click=${() => openAttach(this.#seen(health))}>Attach a check</button>`
         : writable === false
           ? readOnlyNote(rule("key", this.key, "write"))
           : nothing;
@@ -48,16 +52,22 @@ class KeyHealth extends View {
     });
   }
 
+  /** @param {Health} Health */
+  #seen(Health) {
+    return new SeenKey({ Key: this.key, ModifyIndex: this.index, Health }, "checks");
+  }
+
   /**
    * @param {Health} health
    * @param {boolean | undefined} writable
    * @param {unknown} attach
    */
-  #checks({ Status, Starting, Since, DeleteAfter, Filtered, Checks }, writable, attach) {
+  #checks(health, writable, attach) {
+    const { Status, Starting, Since, DeleteAfter, Filtered, Checks } = health;
     const cards = repeat(
       worstFirst(Checks),
       (check) => `${check.Role} ${check.Node} ${check.CheckID}`,
-      (check) => card(check, writable && !Filtered ? () => openRemove(this.key, check) : undefined),
+      (check) => card(check, writable && !Filtered ? () => openRemove(this.#seen(health), check) : undefined),
     );
     return html`
       <div class="row">
@@ -114,13 +124,13 @@ function card(check, remove) {
 }
 
 /**
- * Changes a part of the binding. The API has no compare-and-set for it, so it is read just before the write.
- * @param {string} Key
+ * Changes a part of the binding. Checks change no ModifyIndex, so they are compared just before the write.
+ * @param {SeenKey} seen
  * @param {CheckAdoption} adoption
  * @param {(binding: Binding) => Binding} change
  */
-async function rebind(Key, adoption, change) {
-  const [Health] = await fetchJson(healthRequest(Key));
+async function rebind(seen, adoption, change) {
+  const { Key, ModifyIndex, Health } = await seen.reread();
   const binding = await adoption.writable(Key, change(bindingOf({ Key, Health }) ?? {}));
   const prober = `${rule("node", "_agentless", "write")} # or this agent's node, if it probes`;
   const needs = [
@@ -131,21 +141,28 @@ async function rebind(Key, adoption, change) {
       `${rule("service", "SERVICE", "read")} # of ${JSON.stringify(CheckID)}`,
     ]),
   ].join("\n");
-  const body = JSON.stringify(binding.Check || binding.Checks?.length ? binding : {});
-  if (!(await write({ ...healthRequest(Key), body, needs }))) throw new Error("The key was deleted meanwhile.");
+  try {
+    await transact([
+      { Verb: "check-index", Key, Index: ModifyIndex },
+      { Verb: "bind", Key, Binding: binding.Check || binding.Checks?.length ? binding : {} },
+    ]);
+  } catch (error) {
+    if (error instanceof ApiError) error.needs = needs;
+    throw error;
+  }
 }
 
-/**
- * @param {string} key
- * @param {Health} health
- */
-function openAttach(key, health) {
+/** @param {SeenKey} seen */
+const ownCheck = ({ entry }) => entry.Health?.Checks.find(({ Role }) => Role === "own");
+
+/** @param {SeenKey} seen */
+function openAttach(seen) {
   const adoption = new CheckAdoption();
-  const own = health.Checks.find(({ Role }) => Role === "own");
   const ownKinds = route.datacenter === agent.datacenter ? Object.keys(OWN_KINDS) : [];
-  const choice = { kind: own || ownKinds.length === 0 ? "" : "HTTP", node: "" };
+  const choice = { kind: ownCheck(seen) || ownKinds.length === 0 ? "" : "HTTP", node: "" };
   /** @param {FormDialog} dialog */
   const content = (dialog) => {
+    const own = ownCheck(seen);
     /** @param {"kind" | "node"} name */
     const onInput = (name) => (/** @type {Event} */ event) => {
       choice[name] = valueOf(event);
@@ -160,13 +177,13 @@ function openAttach(key, health) {
         </select>
       </label>
       ${choice.kind ? ownFields(choice.kind) : namedFields(dialog, choice.node, onInput("node"))}
-      ${durationField("Delete the key if it stays critical for", "deleteAfter", { value: health.DeleteAfter, placeholder: "Never" })}
+      ${durationField("Delete the key if it stays critical for", "deleteAfter", { value: seen.entry.Health?.DeleteAfter, placeholder: "Never" })}
       ${choice.kind && own ? html`<p class="notice warning">This replaces the key's own check: ${nameOf(own)}</p>` : nothing}
       ${adoption.field()}
     `;
   };
   openDialog({
-    title: `Attach a check to ${key}`,
+    title: `Attach a check to ${seen.entry.Key}`,
     action: "Attach",
     content,
     async submit(form) {
@@ -175,7 +192,7 @@ function openAttach(key, health) {
       const Check = kind === "TTL" ? { TTL: text("ttl") } : { [kind]: text("target"), Interval: text("interval") };
       const ProbeFrom = text("probeFrom");
       const named = { Node: nodeNamed(text("node") ?? ""), CheckID: text("check") ?? "" };
-      await rebind(key, adoption, (binding) => ({
+      await rebind(seen, adoption, (binding) => ({
         ...binding,
         ...(kind ? { Check, ProbeFrom, CheckNode: undefined } : { Checks: [...(binding.Checks ?? []), named] }),
         DeleteAfter: text("deleteAfter"),
@@ -233,20 +250,21 @@ function namedFields(dialog, node, onNode) {
 }
 
 /**
- * @param {string} key
+ * @param {SeenKey} seen
  * @param {KeyCheck} check
  */
-function openRemove(key, check) {
+function openRemove(seen, check) {
   const adoption = new CheckAdoption();
+  const name = () => nameOf((check.Role === "own" && ownCheck(seen)) || check);
   openDialog({
-    title: `Remove a check from ${key}`,
+    title: `Remove a check from ${seen.entry.Key}`,
     action: "Remove",
     destructive: true,
     content: () =>
-      html`<p><strong>${nameOf(check)}</strong> stops counting for this key. A key without checks is passing.</p>
+      html`<p><strong>${name()}</strong> stops counting for this key. A key without checks is passing.</p>
         ${adoption.field()}`,
     async submit() {
-      await rebind(key, adoption, (binding) =>
+      await rebind(seen, adoption, (binding) =>
         check.Role === "own"
           ? { ...binding, Check: undefined, ProbeFrom: undefined }
           : {

@@ -23,19 +23,21 @@ import { View } from "../core/view.js";
 import { shortened } from "../health/checks.js";
 import { CheckAdoption, bindingOf, healthRequest } from "./bindings.js";
 import { currentEntry } from "./bulk.js";
-import { openDelete, openTransfer } from "./dialogs.js";
+import { openDelete, openTransfer, openTtl } from "./dialogs.js";
 import { diff } from "./diff.js";
-import { countdown, followRenewals, openTtl, withExpiry } from "./expiry.js";
+import { countdown, followRenewals, withExpiry } from "./expiry.js";
 import { ageOf } from "./history.js";
 import "./key-health.js";
 import "./key-history.js";
 import "./key-lock.js";
 import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
+import { LineEnds, lineEndsOf } from "./line-ends.js";
+import { requireUnlocked } from "./locks.js";
 import { compareAndSet, openSave } from "./save.js";
 
 /** @import { Language } from "../components/syntax.js" */
 /** @typedef {ReturnType<typeof parseEntry>} Stored */
-/** @typedef {{ Flags: string, hasCrLf: boolean, TTL?: string, Health?: import("./bindings.js").Health }} Attributes */
+/** @typedef {{ Flags: string, TTL?: string, Health?: import("./bindings.js").Health }} Attributes */
 
 /**
  * @typedef {object} Draft
@@ -52,6 +54,7 @@ export default class KeyPage extends View {
   #apiPath = `kv/${encodePath(this.#key)}`;
   #isKey = this.path.endsWith("/edit");
   #syntax = new Debounced(syntaxError);
+  #lineEnds = new LineEnds();
 
   /** @type {Draft | undefined} */
   #draft;
@@ -89,8 +92,12 @@ export default class KeyPage extends View {
     return this.#isKnown && this.#draft !== undefined && this.#draft.base !== this.#storedText;
   }
 
+  get #differs() {
+    return this.#text !== this.#storedText || this.#lineEnds.areConverted;
+  }
+
   get #canSave() {
-    return this.#isKnown && !this.#hasConflict && this.#text !== this.#storedText;
+    return this.#isKnown && !this.#hasConflict && this.#differs;
   }
 
   isDirty() {
@@ -104,14 +111,15 @@ export default class KeyPage extends View {
       needs: rule("key", this.#key, "read"),
       parse: parseEntry,
     });
-    if (this.#draft?.text === this.#storedText) this.#draft = undefined;
+    if (this.#live.data) this.#lineEnds.stored = this.#live.data.lineEnds;
+    if (!this.#differs) this.#draft = undefined;
     if (!this.#live.data) return;
     if (!this.#draft) this.#typedTtl = undefined;
     followRenewals(this.#live, [this.#live.data]);
-    const { Flags, hasCrLf, TTL, Health } = this.#live.data;
+    const { Flags, TTL, Health } = this.#live.data;
     // Only this query has the definitions, and it may be the first to notice a deletion.
     const checks = Health && (this.watch(healthRequest(this.#key)).data?.[0] ?? this.#lastSeen?.Health ?? Health);
-    this.#lastSeen = { Flags, hasCrLf, TTL, Health: checks };
+    this.#lastSeen = { Flags, TTL, Health: checks };
   }
 
   /** An address without "/edit" means the folder if there is no such key. Returns true until that is decided. */
@@ -150,7 +158,8 @@ export default class KeyPage extends View {
               {
                 id: "health",
                 title: "Health",
-                show: () => html`<key-health class="stack" .key=${this.#key}></key-health>`,
+                show: () =>
+                  html`<key-health class="stack" .key=${this.#key} .index=${stored.ModifyIndex}></key-health>`,
               },
             ]
           : []),
@@ -178,8 +187,7 @@ export default class KeyPage extends View {
       ${stored?.Session ? html`<key-lock .session=${stored.Session}></key-lock>` : nothing}
       ${this.#hasConflict && !this.busy ? this.#conflict() : nothing} ${problem(this.failure)}
       ${isBinary ? empty("This value is binary and cannot be edited here") : this.#editor(writable)}
-      ${stored?.hasMixedLineEnds && this.#draft ? lineEndWarning(stored) : nothing}
-      ${stored ? details(stored) : nothing}
+      ${this.#draft ? this.#lineEnds.warning() : nothing} ${stored ? details(stored) : nothing}
     `;
   }
 
@@ -235,6 +243,7 @@ export default class KeyPage extends View {
         .language=${this.#language}
         .findings=${this.#text ? syntaxFindings(this.#syntax.of(this.#text, this.#language)) : []}
         ?readonly=${!writable}
+        @beforeinput=${(/** @type {InputEvent} */ event) => this.#lineEnds.noticeInput(event)}
         @input=${this.#onInput}
         @keydown=${this.#onKeyDown}
       ></code-editor>
@@ -242,6 +251,7 @@ export default class KeyPage extends View {
         <select aria-label="Language" @change=${this.#onLanguage}>
           ${options}
         </select>
+        ${this.#lineEnds.field(this.isDirty(), writable, () => this.#edit(this.#text))}
         <span class="grow" role="status">${this.#validity()}</span>
         ${writable === false ? readOnlyNote(rule("key", this.#key, "write")) : buttons}
       </div>
@@ -258,7 +268,12 @@ export default class KeyPage extends View {
 
   /** @param {Event} event */
   #onInput(event) {
-    this.#draft = { base: this.#storedText, ...this.#draft, text: valueOf(event) };
+    this.#edit(valueOf(event));
+  }
+
+  /** @param {string} text */
+  #edit(text) {
+    this.#draft = { base: this.#storedText, ...this.#draft, text };
     this.requestUpdate();
   }
 
@@ -279,6 +294,7 @@ export default class KeyPage extends View {
   #discard() {
     this.#draft = undefined;
     this.#typedTtl = undefined;
+    this.#lineEnds.reset();
     this.failure = undefined;
     this.requestUpdate();
   }
@@ -292,6 +308,7 @@ export default class KeyPage extends View {
       key: this.#key,
       before: seen?.text ?? null,
       after: text,
+      lineEnds: this.#lineEnds.areNotable(text) ? this.#lineEnds.name : undefined,
       language: LANGUAGES[this.#language],
       error,
     };
@@ -311,10 +328,11 @@ export default class KeyPage extends View {
    * @param {Partial<Attributes> & { binding?: import("./bindings.js").Binding }} kept
    * @param {string} message
    */
-  async #compareAndSet(text, seen, { hasCrLf, Flags, binding }, message) {
+  async #compareAndSet(text, seen, { Flags, binding }, message) {
+    if (seen && this.#typedTtl) await requireUnlocked(seen);
     const change = {
       key: this.#key,
-      value: hasCrLf ? text.replaceAll("\n", "\r\n") : text,
+      value: this.#lineEnds.applyTo(text),
       flags: Flags,
       binding,
       ttl: seen && !this.#typedTtl ? (await currentEntry(this.#key))?.TTL : this.#newTtl || undefined,
@@ -324,17 +342,11 @@ export default class KeyPage extends View {
     if (!saved) throw new Error("Not saved: the key was changed meanwhile.");
     if (this.#draft) this.#draft = { text: this.#draft.text, base: text }; // the user may have typed on
     this.#typedTtl = undefined;
+    this.#lineEnds.reset();
     toast("Saved");
   }
 }
 customElements.define("key-page", KeyPage);
-
-/** @param {Stored} stored */
-function lineEndWarning({ hasCrLf }) {
-  return html`<p class="notice warning">
-    Saving changes all line endings of this value to ${hasCrLf ? "CRLF" : "LF"}.
-  </p>`;
-}
 
 /**
  * The health of the key with the cause of a failure, and its expiry, if it has any.
@@ -373,8 +385,7 @@ function parseEntry(response) {
     Locked: Boolean(entry.Session),
     content,
     text: text.replace(/\r\n?/g, "\n"), // as text areas do
-    hasCrLf: /^[^\n]*\r\n/.test(text),
-    hasMixedLineEnds: text.includes("\r") && /\r(?!\n)|(?<!\r)\n/.test(text),
+    lineEnds: lineEndsOf(text),
     isBinary: /[\0\ufffd]/.test(text),
   };
 }

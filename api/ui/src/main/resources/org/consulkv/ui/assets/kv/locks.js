@@ -37,34 +37,15 @@ export async function requireNoLockBelow(folder) {
  * Throws if the key lists the holders of a semaphore that is in use. Each of them locks a key beside it.
  * @param {string} key
  */
-async function requireNoSemaphore(key) {
+export async function requireNoSemaphore(key) {
   if (baseName(key) === ".lock") await requireNoLockBelow(parentOf(key));
 }
 
 /**
- * Throws if deleting the entry would break a lock. Its ModifyIndex changes when one is acquired.
+ * Throws if the deletion or expiry of the entry would break a lock. Its ModifyIndex changes when one is acquired.
  * @param {{ Key: string, Locked: boolean }} entry
  */
 export async function requireUnlocked({ Key, Locked }) {
   if (Locked) throw new LockedError(`The key ${Key}`);
   await requireNoSemaphore(Key);
-}
-
-/**
- * Throws if a write would break a semaphore, or make a locked key expire.
- * @param {string} key
- * @param {boolean} setsTtl
- * @returns {Promise<number | undefined>} the ModifyIndex, which a new holder changes; none if the write is harmless
- */
-export async function indexWithoutHolder(key, setsTtl) {
-  const isSemaphore = baseName(key) === ".lock";
-  if (!isSemaphore && !setsTtl) return undefined;
-  const request = { path: `kv/${encodePath(key)}`, params: { details: "" }, needs: rule("key", key, "read") };
-  const [entry] = await fetchJson(request).catch((error) => {
-    if (error instanceof ApiError && error.status === 404) return [{ ModifyIndex: 0 }];
-    throw error;
-  });
-  if (!isSemaphore && entry.TTL) return undefined;
-  await requireUnlocked({ Key: key, Locked: Boolean(entry.Session) });
-  return entry.ModifyIndex;
 }

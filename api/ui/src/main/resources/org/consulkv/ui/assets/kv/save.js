@@ -1,5 +1,5 @@
 // Saving a value: the dialog with its difference, and the write.
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { openDialog } from "../components/dialog.js";
 import { problem, valueOf } from "../components/widgets.js";
 import { rule, write } from "../core/api.js";
@@ -13,12 +13,12 @@ import { encodeBase64 } from "./keys.js";
 /** @typedef {{ key: string, value: string, flags?: string, ttl?: string, binding?: Binding, modifyIndex: number }} Write */
 
 /**
- * @param {{ key: string, before: string | null, after: string, language: string, error?: string }} change
+ * @param {{ key: string, before: string | null, after: string, lineEnds?: string, language: string, error?: string }} change
  * @param {{ message?: string }} draft keeps the message for the next attempt
  * @param {CheckAdoption} adoption
  * @param {(message: string) => Promise<void>} save
  */
-export function openSave({ key, before, after, language, error }, draft, adoption, save) {
+export function openSave({ key, before, after, lineEnds, language, error }, draft, adoption, save) {
   openDialog({
     title: error ? `Save invalid ${language}?` : `Save ${key}`,
     action: error ? "Save anyway" : "Save",
@@ -40,6 +40,7 @@ export function openSave({ key, before, after, language, error }, draft, adoptio
       const off = html`<p class="muted">The history is off, so the previous value and a message are not kept.</p>`;
       return html`${problem(error)}
         <div class="saving">${diff(before, after, "Your changes")}</div>
+        ${lineEnds ? html`<p class="muted">Line endings: ${lineEnds}</p>` : nothing}
         ${history === false ? off : message} ${adoption.field()}`;
     },
     submit: (form) => save(String(form.get("message") ?? "").trim()),
