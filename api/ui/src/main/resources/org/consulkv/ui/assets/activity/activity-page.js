@@ -26,6 +26,7 @@ import { sentence } from "./sentences.js";
 import { unknownName } from "./unknown-names.js";
 import { Axis, laneLink, legend } from "./strips.js";
 import { cachedTimeline, leaderlessSince } from "./timeline.js";
+import { untilField } from "./until-field.js";
 
 /** @import { Live } from "../core/live.js" */
 /** @import { KeyRow } from "../health/failing-keys.js" */
@@ -146,21 +147,15 @@ function controls() {
   const end = until();
   /** @param {Event} event */
   const onRange = (event) => setParam("range", valueOf(event) === DEFAULT_RANGE ? "" : valueOf(event));
-  /** @param {Event} event */
-  const onUntil = (event) => setParam("until", new Date(valueOf(event)).toJSON() ?? "");
   const option = (/** @type {string[]} */ [value, text]) =>
     html`<option value=${value} .selected=${live(value === range())}>${text}</option>`;
-  const local = end ? dateTime(end).slice(0, 19).replace(" ", "T") : "";
   return html`<div class="row activity-controls">
     <label
       >Range<select @change=${onRange}>
         ${Object.entries(RANGES).map(option)}
       </select></label
     >
-    <label
-      >Until${end ? "" : " now, or"}<input type="datetime-local" step="1" .value=${local} @change=${onUntil}
-    /></label>
-    ${end ? html`<button @click=${() => setParam("until", "")}>Follow live</button>` : nothing}
+    ${untilField(end)} ${end ? html`<button @click=${() => setParam("until", "")}>Follow live</button>` : nothing}
     <span class="grow"></span>
     ${filterField("Service", "service")} ${filterField("Node", "node")} ${filterField("Key prefix", "key")}
   </div>`;

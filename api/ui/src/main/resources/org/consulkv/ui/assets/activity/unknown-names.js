@@ -4,6 +4,7 @@ import { loaded } from "../components/widgets.js";
 import { matches, number } from "../core/format.js";
 import { nodeLabel } from "../core/nodes.js";
 import { agent } from "../core/state.js";
+import "./hidden-name.js";
 
 const OFFERED_NAMES = 20;
 
@@ -31,17 +32,22 @@ export function unknownName({ service, node }, { Services, Nodes, NodeCount }, {
       .filter((name) => matches(text, [name]))
       .sort();
     const more = similar.length - OFFERED_NAMES;
-    return html`<div class="card empty" role="status">
+    const offers =
+      similar.length === 0
+        ? undefined
+        : html`<div class="tags">
+            ${similar.slice(0, OFFERED_NAMES).map((name) => html`<a class="tag" href=${linkWith({ [kind]: name })}>${name}</a>`)}
+            ${more > 0 ? html`<span class="muted">and ${number(more)} more</span>` : nothing}
+          </div>`;
+    const unknown = html`<div class="card empty" role="status">
       <strong>No ${kind} is named “${text}”</strong>
       <p>
         ${similar.length > 0 ? "Choose one of these:" : "Check the name."}
         ${agent.aclEnabled && similar.length === 0 ? "You see only what your token may read." : nothing}
       </p>
-      <div class="tags">
-        ${similar.slice(0, OFFERED_NAMES).map((name) => html`<a class="tag" href=${linkWith({ [kind]: name })}>${name}</a>`)}
-        ${more > 0 ? html`<span class="muted">and ${number(more)} more</span>` : nothing}
-      </div>
+      ${offers}
     </div>`;
+    return html`<hidden-name .kind=${kind} .name=${text} .offers=${offers} .otherwise=${unknown}></hidden-name>`;
   };
   const services = () => Services.flatMap(({ Name, Sidecars = [] }) => [Name, ...Sidecars]);
   const ofService = service && examine("service", service, services(), "ServiceName");

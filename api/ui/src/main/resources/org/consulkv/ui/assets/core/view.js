@@ -90,9 +90,18 @@ export class View extends LitElement {
   mayWrite(resource, name = "") {
     if (prefers("read-only")) return false;
     if (!agent.aclEnabled) return true;
-    const body = JSON.stringify([{ Resource: resource, Segment: name, Access: "write" }]);
-    const query = { name: body, path: "internal/acl/authorize", method: "POST", body, pollMillis: 15_000 };
-    return this.watch(query).data?.[0].Allow;
+    return this.watchAccess(resource, name, "write").data?.[0].Allow;
+  }
+
+  /**
+   * @param {string} resource
+   * @param {string} name
+   * @param {"read" | "write"} access
+   * @returns {Live<{ Allow: boolean }[]>}
+   */
+  watchAccess(resource, name, access) {
+    const body = JSON.stringify([{ Resource: resource, Segment: name, Access: access }]);
+    return this.watch({ name: body, path: "internal/acl/authorize", method: "POST", body, pollMillis: 15_000 });
   }
 
   /**
